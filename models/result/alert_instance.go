@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 // An AlertCause is the reason why an alert instance fired.
@@ -75,17 +77,10 @@ func (a *Alert) DescribeProblemsWithoutFault() string {
 
 // InstanceNames returns the distinct names of the alert instances that have the given cause, the
 // most frequent first.
-func (a *Alert) InstanceNames(cause AlertCause) (names []string) {
+func (a *Alert) InstanceNames(cause AlertCause) []string {
 	instances := slices.DeleteFunc(slices.Clone(a.Instances), func(x AlertInstance) bool { return x.Cause != cause })
 	slices.SortStableFunc(instances, func(x, y AlertInstance) int { return cmp.Compare(y.Runs, x.Runs) })
-	seen := map[string]bool{}
-	for _, x := range instances {
-		if !seen[x.Name] {
-			seen[x.Name] = true
-			names = append(names, x.Name)
-		}
-	}
-	return names
+	return lists.Distinct(lists.Map(instances, func(x AlertInstance) string { return x.Name }))
 }
 
 // InstanceTitle returns the rule name followed by the given instance name in braces.

@@ -1,8 +1,7 @@
 package result
 
 import (
-	"slices"
-
+	"github.com/kafkasim/kafkasim/sim/lists"
 	"github.com/kafkasim/kafkasim/sim/work"
 )
 
@@ -44,12 +43,10 @@ type LaterMiss struct {
 
 // MissOf returns the later miss of an objective, or nil. c may be nil.
 func (c *Continuation) MissOf(expression string) *LaterMiss {
-	for i := 0; c != nil && i < len(c.Misses); i++ {
-		if c.Misses[i].Expression == expression {
-			return &c.Misses[i]
-		}
+	if c == nil {
+		return nil
 	}
-	return nil
+	return lists.FindRef(c.Misses, func(m LaterMiss) bool { return m.Expression == expression })
 }
 
 // EndlessProblemOf returns the endless problem that fails an objective, or nil. c may be nil.
@@ -57,14 +54,11 @@ func (c *Continuation) EndlessProblemOf(expression, metric string) *Problem {
 	if c == nil {
 		return nil
 	}
-	i := slices.IndexFunc(c.Problems, func(p Problem) bool { return p.IsEndless && p.IsWorsening(metric) })
-	if i < 0 && c.MissOf(expression) != nil {
-		i = slices.IndexFunc(c.Problems, func(p Problem) bool { return p.IsEndless && p.IsThreatening(metric) })
+	found := lists.FindRef(c.Problems, func(p Problem) bool { return p.IsEndless && p.IsWorsening(metric) })
+	if found != nil || c.MissOf(expression) == nil {
+		return found
 	}
-	if i < 0 {
-		return nil
-	}
-	return &c.Problems[i]
+	return lists.FindRef(c.Problems, func(p Problem) bool { return p.IsEndless && p.IsThreatening(metric) })
 }
 
 // IsZero reports whether nothing was open at the end, or that is unknown. JSON then omits c, which may be nil.

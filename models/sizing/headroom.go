@@ -59,13 +59,7 @@ func CheckAddedWorkload(before, after *Demand, b *BrokerCapacity, n int) Workloa
 }
 
 func usageClosestToHardLimit(uses []ResourceUsage) ResourceUsage {
-	most := uses[0]
-	for _, u := range uses {
-		if !u.State.IsRecovery() && u.FractionOfAllowedLoad() > most.FractionOfAllowedLoad() {
-			most = u
-		}
-	}
-	return most
+	return minUsageBy(uses, func(u ResourceUsage) float64 { return -u.FractionOfAllowedLoad() })
 }
 
 // FewestSufficientBrokers returns the smallest broker count in [from, to] that meets the demand, or

@@ -83,19 +83,18 @@ func (u ResourceUsage) FractionOfAllowedLoad() float64 { return u.Utilization() 
 
 // LoadFactorAtSaturation returns the multiple of the demand at which the resource reaches its full
 // capacity.
-func (u ResourceUsage) LoadFactorAtSaturation() float64 {
-	if u.Load <= u.FixedLoad {
-		return math.Inf(1)
-	}
-	return max(0, u.Capacity-u.FixedLoad) / (u.Load - u.FixedLoad)
-}
+func (u ResourceUsage) LoadFactorAtSaturation() float64 { return u.loadFactorAt(u.Capacity) }
 
 // SafeGrowthFactor returns the multiple of the demand at which the resource reaches MaxUtilization.
 func (u ResourceUsage) SafeGrowthFactor() float64 {
+	return u.loadFactorAt(u.Capacity * u.MaxUtilization)
+}
+
+func (u ResourceUsage) loadFactorAt(limit float64) float64 {
 	if u.Load <= u.FixedLoad {
 		return math.Inf(1)
 	}
-	return max(0, u.Capacity*u.MaxUtilization-u.FixedLoad) / (u.Load - u.FixedLoad)
+	return max(0, limit-u.FixedLoad) / (u.Load - u.FixedLoad)
 }
 
 // ResourceUsages returns the load that the demand puts on each of n brokers, for every required state and

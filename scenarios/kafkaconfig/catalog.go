@@ -243,19 +243,17 @@ func (s SettingScope) classifyDefinedSetting(name, value string) (c SettingClass
 			}, true
 		}
 	}
-	group, e := findUnusedSetting(HarmlessSettingGroups, s, name)
-	if group == nil {
+	c, listed = classifyUnmodelled(HarmlessSettingGroups, s, name, value)
+	if !listed {
 		return classifyUnmodelled(UnmodelledSettingGroups, s, name, value)
 	}
-	if want := UnmetValueRequirement(e.ValueType, value); want != "" {
-		return InvalidValueClassification(want), true
+	if c.Status != InvalidValue {
+		c.Status = NoEffectOnResults
 	}
-	c = harmlessBecause(group.Explanation)
-	c.MattersOnlyIfCompacted = group.MattersOnlyIfCompacted
 	return c, true
 }
 
-// classifyUnmodelled classifies a setting by its entry in a table of settings that can affect the results.
+// classifyUnmodelled classifies a setting by its entry in a table, as if it could affect the results.
 func classifyUnmodelled(
 	groups []UnusedSettingGroup,
 	scope SettingScope,

@@ -146,28 +146,14 @@ func (s SettingScope) FranzGoReplacementHint(name string) string {
 // applyClientOptions applies each entry of client_options through its rule and returns the problems
 // found.
 func applyClientOptions(client ClientLibrary, options []Setting, rules []SettingRule) []diag.Problem {
-	var problems []diag.Problem
-	for i, s := range options {
-		if client != FranzGo {
-			problems = append(problems, ProblemAtName(s,
-				"client_options applies only to franz-go, but the client is %s; put Kafka settings in config instead",
-				client.Name()))
-			return problems
-		}
-		if first, isDuplicate := FindSetting(options[:i], s.Name); isDuplicate {
-			problems = append(problems, duplicateSettingProblem(first, s))
-			continue
-		}
-		rule, ok := FindRule(rules, s.Name)
-		if !ok {
-			problems = append(problems, ProblemAtName(s, "%s", unknownOptionMessage(s.Name, rules)))
-			continue
-		}
-		if err := rule.Set(s.Value); err != nil {
-			problems = append(problems, ProblemAtValue(s, "%s: %v", s.Name, err))
-		}
+	if client != FranzGo && len(options) > 0 {
+		return []diag.Problem{ProblemAtName(options[0],
+			"client_options applies only to franz-go, but the client is %s; put Kafka settings in config instead",
+			client.Name())}
 	}
-	return problems
+	return ApplyRules(options, rules, func(s Setting) diag.Problem {
+		return ProblemAtName(s, "%s", unknownOptionMessage(s.Name, rules))
+	})
 }
 
 func unknownOptionMessage(name string, rules []SettingRule) string {

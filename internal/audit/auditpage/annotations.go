@@ -3,12 +3,12 @@ package auditpage
 import (
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/audit"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 // WriteAuditAnnotations writes the findings of production as workflow commands, which GitHub Actions shows at their
@@ -26,10 +26,8 @@ func WriteAuditAnnotations(w io.Writer, r *audit.Report) error {
 		out.WriteString(render.WorkflowCommand("warning", "", 0, "kafkasim: "+undecidedTitle,
 			strings.Join(shorten(r.Undecided, moreWithFull), "\n")))
 	}
-	if _, err := io.WriteString(w, out.String()); err != nil {
-		return fmt.Errorf("writing annotations: %w", err)
-	}
-	return nil
+	_, err := io.WriteString(w, out.String())
+	return err
 }
 
 // productionFindings returns the findings of production, without repeating those that environments share.
@@ -51,20 +49,9 @@ func describeFinding(f *audit.Finding) string {
 	return text
 }
 
-// distinctAccepted returns the accepted findings, without repeating those that environments share.
-func distinctAccepted(r *audit.Report) []audit.AcceptedFinding {
-	isSeen := map[string]bool{}
-	return slices.DeleteFunc(slices.Clone(r.Accepted), func(a audit.AcceptedFinding) bool {
-		key := a.Location().String() + " " + a.Title
-		wasSeen := isSeen[key]
-		isSeen[key] = true
-		return wasSeen
-	})
-}
-
-func describeAccepted(r *audit.Report) (lines []string) {
-	for _, a := range distinctAccepted(r) {
-		lines = append(lines, fmt.Sprintf("%s (%s): %s", a.Title, a.Location(), a.Reason))
-	}
-	return lines
+// describeAccepted lists the accepted findings, without repeating those that environments share.
+func describeAccepted(r *audit.Report) []string {
+	return lists.Distinct(lists.Map(r.Accepted, func(a audit.AcceptedFinding) string {
+		return fmt.Sprintf("%s (%s): %s", a.Title, a.Location(), a.Reason)
+	}))
 }

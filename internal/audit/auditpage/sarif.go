@@ -65,17 +65,14 @@ func WriteAuditSARIF(w io.Writer, r *audit.Report) error {
 	type object = map[string]any
 	encoder := json.NewEncoder(w)
 	encoder.SetIndent("", "  ")
-	if err := encoder.Encode(object{
+	return encoder.Encode(object{
 		"$schema": "https://json.schemastore.org/sarif-2.1.0.json", "version": "2.1.0",
 		"runs": []object{{
 			"tool":        object{"driver": object{"name": "kafkasim", "version": r.Version, "rules": rules}},
 			"invocations": []object{{"executionSuccessful": true, "toolExecutionNotifications": notifications}},
 			"results":     results,
 		}},
-	}); err != nil {
-		return fmt.Errorf("writing SARIF: %w", err)
-	}
-	return nil
+	})
 }
 
 func newSARIFResult(f *audit.Finding) sarifResult {

@@ -2,7 +2,6 @@ package checkpage
 
 import (
 	"cmp"
-	"fmt"
 	"io"
 
 	"github.com/kafkasim/kafkasim/internal/check/gate"
@@ -16,39 +15,30 @@ import (
 // scenario is written first, then the second worst, and so on. It fails only if writing to w fails.
 func WriteGitHubAnnotations(w io.Writer, r *gate.Report) error {
 	var errors, warnings string
-	scenarioReports := r.ScenariosWorstFirst()
+	reports := r.ScenariosWorstFirst()
 	for rank, more := 0, true; more; rank++ {
 		more = false
-		for i := range scenarioReports {
-			if c := &scenarioReports[i]; rank < len(c.Findings) {
-				more = true
-				errorCommand, warningCommand := formatGitHubAnnotation(c, &c.Findings[rank])
-				errors += errorCommand
-				warnings += warningCommand
+		for i := range reports {
+			c := &reports[i]
+			if rank >= len(c.Findings) {
+				continue
+			}
+			more = true
+			if f := &c.Findings[rank]; f.Severity == gate.SeverityFailure {
+				errors += formatGitHubAnnotation("error", c, f)
+			} else if f.Severity == gate.SeverityInconclusive || f.Severity == gate.SeverityWarning {
+				warnings += formatGitHubAnnotation("warning", c, f)
 			}
 		}
 	}
-	if _, err := io.WriteString(w, errors+warnings); err != nil {
-		return fmt.Errorf("writing annotations: %w", err)
-	}
-	return nil
+	_, err := io.WriteString(w, errors+warnings)
+	return err
 }
 
-// formatGitHubAnnotation returns the GitHub Actions workflow command for a finding, as either an
-// error or a warning. Both results are empty if the finding needs no attention.
-func formatGitHubAnnotation(c *gate.ScenarioReport, f *gate.Finding) (errorCommand, warningCommand string) {
+func formatGitHubAnnotation(level string, c *gate.ScenarioReport, f *gate.Finding) string {
 	text := f.Message
 	if f.Detail != "" {
 		text += " (" + f.Detail + ")"
 	}
-	file := cmp.Or(f.File, c.Source)
-	title := "kafkasim: " + c.Name
-	switch f.Severity {
-	case gate.SeverityFailure:
-		return render.WorkflowCommand("error", file, f.Line, title, text), ""
-	case gate.SeverityInconclusive, gate.SeverityWarning:
-		return "", render.WorkflowCommand("warning", file, f.Line, title, text)
-	case gate.SeverityInfo, gate.SeverityNotice, gate.SeverityPreexisting:
-	}
-	return "", ""
+	return render.WorkflowCommand(level, cmp.Or(f.File, c.Source), f.Line, "kafkasim: "+c.Name, text)
 }

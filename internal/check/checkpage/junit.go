@@ -68,10 +68,8 @@ func WriteJUnit(w io.Writer, r *gate.Report) error {
 	if err != nil {
 		return fmt.Errorf("encoding the JUnit file: %w", err)
 	}
-	if _, err := fmt.Fprintf(w, "%s%s\n", xml.Header, text); err != nil {
-		return fmt.Errorf("writing the JUnit file: %w", err)
-	}
-	return nil
+	_, err = fmt.Fprintf(w, "%s%s\n", xml.Header, text)
+	return err
 }
 
 func newJUnitTestCase(c *gate.ScenarioReport) junitTestCase {

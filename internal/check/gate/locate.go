@@ -81,11 +81,10 @@ func forEachSetting(s *scenario.Spec, visit func(group string, e scenario.Effect
 func parseChangedLine(setting, from, scenario string) changedLine {
 	file := from
 	line := 1
-	if i := strings.LastIndexByte(from, ':'); i > 0 {
-		if n, err := strconv.Atoi(from[i+1:]); err == nil {
-			file = from[:i]
-			line = n
-		}
+	name, number, _ := strings.CutLast(from, ":")
+	if n, err := strconv.Atoi(number); err == nil && name != "" {
+		file = name
+		line = n
 	}
 	if file != scenario && !path.IsAbs(file) {
 		file = path.Join(path.Dir(scenario), file)

@@ -38,9 +38,7 @@ func MeasureOf(metric string, statistic wait.Statistic) Measure {
 }
 
 // Name returns the metric without its labels.
-func (m Measure) Name() string {
-	return result.BaseName(m.Metric)
-}
+func (m Measure) Name() string { return result.BaseName(m.Metric) }
 
 // Definition returns the metric's entry in the catalogue of metrics.
 func (m Measure) Definition() scenario.Metric {

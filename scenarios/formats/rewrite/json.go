@@ -3,6 +3,7 @@ package rewrite
 import (
 	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/formats/yamltree"
@@ -42,11 +43,6 @@ func compactJSON(n *yamltree.Node) string {
 
 // QuoteJSON returns text as a JSON string, which is also valid YAML.
 func QuoteJSON(text string) string {
-	var out strings.Builder
-	e := json.NewEncoder(&out)
-	e.SetEscapeHTML(false)
-	if err := e.Encode(text); err != nil {
-		panic("rewrite: a text as JSON: " + err.Error())
-	}
-	return strings.TrimSpace(out.String())
+	quoted, _ := jsontext.AppendQuote(nil, text) // After an error, invalid UTF-8 has been replaced.
+	return string(quoted)
 }

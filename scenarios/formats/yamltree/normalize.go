@@ -35,7 +35,7 @@ func linesInsideBrackets(lines []string) []bool {
 				}
 			case c == '#' && (k == 0 || line[k-1] == ' ' || line[k-1] == '\t'):
 				k = len(line)
-			case (c == '"' || c == '\'') && strings.IndexByte(" \t:,[{-", previousByte(line, k)) >= 0:
+			case (c == '"' || c == '\'') && (k == 0 || strings.IndexByte(" \t:,[{-", line[k-1]) >= 0):
 				quote = c
 			case c == '[' || c == '{':
 				depth++
@@ -45,12 +45,4 @@ func linesInsideBrackets(lines []string) []bool {
 		}
 	}
 	return within
-}
-
-// previousByte returns the byte before index k of line, or a space if k is 0.
-func previousByte(line string, k int) byte {
-	if k == 0 {
-		return ' '
-	}
-	return line[k-1]
 }

@@ -126,24 +126,19 @@ func (p *problemList) checkLineCharacters(line string, at Position) {
 		p.add(at, "the indentation contains a tab, which YAML does not allow; use spaces")
 		return
 	}
-	column := 0
 	for i, c := range line {
-		column++
-		if c == utf8.RuneError && !strings.HasPrefix(line[i:], "\uFFFD") {
-			at.Column = column
+		switch {
+		case c == utf8.RuneError && !strings.HasPrefix(line[i:], "\uFFFD"):
 			p.add(at, "the file is not valid UTF-8; save it as UTF-8")
 			return
-		}
-		if c == 0 {
-			at.Column = column
+		case c == 0:
 			p.add(at, textfile.NULProblem)
 			return
-		}
-		if (c < ' ' && c != '\t') || c == 0x7f {
-			at.Column = column
+		case (c < ' ' && c != '\t') || c == 0x7f:
 			p.add(at, "unexpected control character U+%04X; remove it", c)
 			return
 		}
+		at.Column++
 	}
 }
 
