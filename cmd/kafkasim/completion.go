@@ -55,7 +55,6 @@ func (s *session) completeOverridePaths(
 	return paths, cobra.ShellCompDirectiveNoSpace | cobra.ShellCompDirectiveNoFileComp
 }
 
-// completeMetrics completes the value of --metric with metric names and their descriptions.
 func completeMetrics(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 	names := lists.Map(scenario.Metrics, func(m scenario.Metric) string { return m.Name + "\t" + m.Description })
 	return names, cobra.ShellCompDirectiveNoFileComp

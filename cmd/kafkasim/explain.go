@@ -69,7 +69,6 @@ func (o *replayOptions) replayRequest() replay.ExplainRequest {
 	return replay.ExplainRequest{MetricNames: o.metricsToExplain, RunNumber: o.runNumber}
 }
 
-// explainAndTrace prints the explanation for --explain, and writes the trace for --trace.
 func (s *session) explainAndTrace(ctx context.Context, replayer *replay.Replayer, o *runOptions) error {
 	if o.replayFlags.metricsToExplain != "" {
 		entries, err := replayer.Timelines(ctx, o.replayFlags.replayRequest())

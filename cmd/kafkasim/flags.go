@@ -24,7 +24,6 @@ type simulationFlags struct {
 	parallelism int
 }
 
-// addSimulationFlags registers --plane, --quiet and --parallel.
 func (f *simulationFlags) addSimulationFlags(cmd *cobra.Command, helpOfParallel string) {
 	cmd.Flags().StringVar(&f.modelName, "plane", modelname.Auto,
 		"the simulation `MODEL`: batch simulates every request, flow simulates hours or days as rates, "+

@@ -275,7 +275,6 @@ func splitUrgentNotes(notes []inventory.Note) (urgent, others []inventory.Note) 
 	return lists.Filter(notes, isUrgent), slices.DeleteFunc(slices.Clone(notes), isUrgent)
 }
 
-// describeNotes returns a warning for each note.
 func describeNotes(notes []inventory.Note) []initMessage {
 	return lists.Map(notes, func(n inventory.Note) initMessage { return initMessage{"warning: ", n.String()} })
 }

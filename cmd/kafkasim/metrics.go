@@ -12,7 +12,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A metricListing describes one metric in `kafkasim metrics --json`.
 type metricListing struct {
 	Name        string   `json:"name"`
 	Unit        string   `json:"unit"`

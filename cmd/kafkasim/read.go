@@ -89,7 +89,6 @@ func unknownScenarioError(message, name string) error {
 // a partial result from `kafkasim run --part` has a "crc32" key.
 func isResultJSON(source []byte) bool { return hasTopLevelKey(source, "metrics", "crc32") }
 
-// hasTopLevelKey reports whether source is a JSON object that has one of the keys at its top level.
 func hasTopLevelKey(source []byte, keys ...string) bool {
 	d := json.NewDecoder(bytes.NewReader(textfile.Normalize(source)))
 	if first, err := d.Token(); err != nil || first != json.Delim('{') {

@@ -11,7 +11,6 @@ import (
 	"github.com/kafkasim/kafkasim/reports/render"
 )
 
-// A reportFlag holds the --report flag of a subcommand.
 type reportFlag struct{ path string }
 
 func (f *reportFlag) addFlags(cmd *cobra.Command) {

@@ -171,7 +171,6 @@ func (w *Workload) assignTopicRates() error {
 	return nil
 }
 
-// addObjectives adds the objectives of --objective to those of the scenario.
 func (w *Workload) addObjectives(added []string) error {
 	quoted := lists.Map(w.Spec.Objectives, func(o scenario.Objective) string { return strconv.Quote(o.Expression) })
 	quoted = append(quoted, lists.Map(added, strconv.Quote)...)

@@ -219,7 +219,6 @@ func (i Interval) IsBelow(other Interval) bool { return i.High < other.Low }
 // Known reports whether at least one end of the interval is known.
 func (i Interval) Known() bool { return !math.IsNaN(i.Low) || !math.IsNaN(i.High) }
 
-// clamp restricts the interval to [0, limit].
 func (i Interval) clamp(limit float64) Interval {
 	return Interval{min(max(i.Low, 0), limit), min(max(i.High, 0), limit)}
 }

@@ -100,7 +100,6 @@ func (d Disk) String() string {
 	return name + " " + format.DiskSize(float64(d.Size))
 }
 
-// brokerCapacityWithDisk returns the capacity of a broker on this instance type with the given disk.
 func (m *InstanceType) brokerCapacityWithDisk(disk Disk) BrokerCapacity {
 	b := BrokerCapacity{
 		Cores:               m.Cores,

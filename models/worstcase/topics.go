@@ -60,7 +60,6 @@ func (s *search) sequencesForPrevention(q sequence, topic string) (all []sequenc
 	return append(all, q)
 }
 
-// worstTopic returns the topic that loses the most in a run.
 func (s *search) worstTopic(t *trial, m result.LossMeasure) (name string) {
 	most := 0.0
 	for i := range s.peak.Topics {

@@ -270,7 +270,6 @@ func (s *Study) allocate(sources []errorSource) sampleSizes {
 	return sizes
 }
 
-// spentWork returns the work of all simulated incidents.
 func (s *Study) spentWork() (sum work.Units) {
 	var meter work.Meter
 	for c := range s.incidentClasses {

@@ -159,7 +159,6 @@ func byQuantile[T any](items []T, frequency func(*T) float64, duration func(*T) 
 	}
 }
 
-// countsByStratum returns the number of simulated incidents in each stratum.
 func (k *incidentClass) countsByStratum() []int {
 	counts := make([]int, len(k.strata))
 	for i := range k.simulatedIncidents {

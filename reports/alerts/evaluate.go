@@ -221,7 +221,6 @@ func (ev *ruleEvaluator) writeRecordedSeries(k int, m promql.Matrix, present []i
 	return nil
 }
 
-// elapsedTimeAtEval returns the time from the start of the run to evaluation k.
 func (ev *ruleEvaluator) elapsedTimeAtEval(k int) time.Duration {
 	return time.Duration(ev.evalTimes.timeAt(k)-ev.scrapeTimes.startMillis)*time.Millisecond +
 		ev.exposition.FirstScrapeAt + ev.queryOffset

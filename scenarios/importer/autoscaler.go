@@ -35,12 +35,10 @@ type manifestImport struct {
 	importPodResources func(target *node) // callback that imports the CPU requests of the scaled workload
 }
 
-// setKey adds a scenario key with the value n.
 func (m *manifestImport) setKey(key string, n *node) {
 	m.translatedEntries = append(m.translatedEntries, mapEntry{Key: key, Position: n.Position, Value: n})
 }
 
-// setScalarKey adds a scenario key with a scalar value.
 func (m *manifestImport) setScalarKey(key, text string, pos position) {
 	m.translatedEntries = append(m.translatedEntries, scenariotree.ScalarEntry(key, text, pos))
 }

@@ -44,7 +44,6 @@ type fileViewKey struct {
 	library kafkaconfig.ClientLibrary
 }
 
-// recordUsedSetting records that a client uses a setting of the file.
 func (f *importedFile) recordUsedSetting(clientKey string, h settingMatch) {
 	f.usedSettings[h.name] = h.value
 	f.usedSettingsByClient[clientKey+"/"+h.kafkaName] = h.value
@@ -103,7 +102,6 @@ func formatKeyAndUsedPartsAsYAML(n *node, key, indent string) string {
 	return ""
 }
 
-// readAndRecord reads a file, and records its name and contents.
 func (r *Importer) readAndRecord(name string) ([]byte, error) {
 	r.recordFileName(name)
 	source, err := r.options.ReadFile(name)

@@ -82,7 +82,6 @@ func (r *Importer) parseHPAMetric(n *node) hpaMetric {
 	return x
 }
 
-// hpaMetricTarget returns the target type and target value of an HPA metric.
 func hpaMetricTarget(n *node) (hpaTargetType, *node) {
 	for _, k := range []struct {
 		name, v2beta1Name string // field names in autoscaling/v2 and v2beta1

@@ -51,7 +51,6 @@ func (r *Importer) importResourceList(root *node, noun, kind string, translate f
 	return true
 }
 
-// translateKafkaTopic translates a Strimzi KafkaTopic resource.
 func (m *manifestImport) translateKafkaTopic(n *node) {
 	m.handleKeys(n.Use("spec"), "spec.", map[string]keyHandler{
 		"topicName": nil, "config": m.copyConfig,

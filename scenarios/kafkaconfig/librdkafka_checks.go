@@ -12,7 +12,6 @@ import (
 // 2.15.0) that involve a setting that the models do not use. librdkafka applies each of them only to a
 // value that the user has set, and adjusts its defaults instead.
 
-// defaultLibrdkafkaMessageMaxBytes is the default of message.max.bytes.
 const defaultLibrdkafkaMessageMaxBytes = 1_000_000
 
 // CheckLibrdkafkaConsumer returns the conflicts for which librdkafka cannot create a consumer. settings

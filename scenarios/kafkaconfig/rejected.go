@@ -67,7 +67,6 @@ func (e *unmodelledValueError) Error() string {
 	return fmt.Sprintf("%s; write %s: %s to simulate without it", e.reason, e.workaround.Name, e.workaround.Value)
 }
 
-// unusedSettingProblem returns the problem for a setting that has no rule.
 func unusedSettingProblem(scope SettingScope, s Setting, rules []SettingRule) diag.Problem {
 	p := ProblemAtName(s, "%s", ExplainUnusedSetting(scope, s.Name, rules))
 	for _, r := range scope.RejectedSettings() {

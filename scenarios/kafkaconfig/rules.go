@@ -161,7 +161,6 @@ func ApplyRules(settings []Setting, rules []SettingRule, unknown func(Setting) d
 	return problems
 }
 
-// duplicateSettingProblem returns the problem for a setting that is given twice.
 func duplicateSettingProblem(first, second Setting) diag.Problem {
 	if first.Line > 0 {
 		return ProblemAtName(second, "%s appears twice, first on line %d; keep one", second.Name, first.Line)
@@ -334,7 +333,6 @@ var connectionSettings = map[string]struct {
 	},
 }
 
-// connectionRule returns the rule for one of connectionSettings.
 func connectionRule(name string, field *time.Duration) SettingRule {
 	s := connectionSettings[name]
 	return SettingRule{name, s.defaultValue, s.description, bindMillis(s.valid, field)}

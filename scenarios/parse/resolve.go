@@ -136,7 +136,6 @@ func (s *resolver) recordInvalidName(n *yamlValue[string]) {
 	}
 }
 
-// checkUniqueNames reports each name that duplicates an earlier one.
 func (s *resolver) checkUniqueNames(noun string, names []*yamlValue[string]) {
 	first := make(map[string]*node, len(names))
 	for _, n := range names {

@@ -10,7 +10,6 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// resolveNetworkSides resolves the two lists of targets in a network fault's between key.
 func (s *resolver) resolveNetworkSides(f *rawFault, cluster int) (sides [2][]scenario.Target) {
 	if !f.endpointsByNetworkSide.valid {
 		return sides

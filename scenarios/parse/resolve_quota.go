@@ -7,7 +7,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// resolveUsers decodes the quotas of each user.
 func (s *resolver) resolveUsers() {
 	names := make([]*yamlValue[string], len(s.file.users.val))
 	s.userQuotas = make(map[string]scenario.Quota, len(names))

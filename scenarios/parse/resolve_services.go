@@ -58,7 +58,6 @@ func (s *resolver) resolveServices() {
 	s.checkServiceCycles()
 }
 
-// resolveCalledServices returns the indexes of the services named in a calls list.
 func (s *resolver) resolveCalledServices(list *yamlValue[[]yamlValue[string]]) []int {
 	var all []int
 	for i := range list.val {
@@ -159,7 +158,6 @@ func (s *resolver) lookupService(key string, name *yamlValue[string]) (int, bool
 	return i, found
 }
 
-// resolveServiceTime returns the distribution of a service's processing time.
 func (s *resolver) resolveServiceTime(f *rawService) scenario.ServiceTime {
 	if !f.timeDistribution.valid {
 		return scenario.ServiceTime{Distribution: scenario.FixedDistribution, Time: f.serviceTime.val}

@@ -12,7 +12,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
-// consumedTopics reports, for each topic, whether any group consumes it.
 func consumedTopics(s *scenario.Spec) []bool {
 	consumed := make([]bool, len(s.Topics))
 	for i := range s.Groups {

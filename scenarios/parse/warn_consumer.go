@@ -75,7 +75,6 @@ func (s *resolver) warnAboutRetryBackoff(g *scenario.Group, pos position) {
 	}
 }
 
-// targetsAllMembers reports whether a target is every member of a group.
 func targetsAllMembers(t scenario.Target) bool {
 	return t.Kind == scenario.TargetGroupMember && t.Node == 0
 }

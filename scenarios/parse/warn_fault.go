@@ -52,7 +52,6 @@ func (s *resolver) warnAboutClientsInCutZone(f *scenario.Fault, pos position) {
 	}
 }
 
-// warnAboutConfigChangeDuration warns that the duration of a config_change is ignored.
 func (s *resolver) warnAboutConfigChangeDuration(f *scenario.Fault, pos position) {
 	if f.Kind == scenario.ConfigChange && f.Duration != scenario.Forever {
 		s.warnCaveat(diag.FaultDurationIgnored, pos,

@@ -61,7 +61,6 @@ func (d decoder) requiredIf(condition bool) decoder {
 	return d
 }
 
-// A mapField describes one key of a map.
 type mapField struct {
 	key         string
 	description string // help text for the key, shown in the JSON Schema and the reference documentation
@@ -118,7 +117,6 @@ func unquotedScalarDecoder[T any](
 	return f
 }
 
-// intDecoder decodes an integer in the range [low, high].
 func intDecoder(dst *yamlValue[int], low, high int) decoder {
 	bounds := format.Int(low) + " to " + format.Int(high)
 	return unquotedScalarDecoder(dst, func(text string) (int, error) {
@@ -236,7 +234,6 @@ func throughputDecoder(dst *yamlValue[unit.ByteRate]) decoder {
 	}, quantityJSONSchema(quantity.ByteRateDimension))
 }
 
-// boolDecoder decodes true or false.
 func boolDecoder(dst *yamlValue[bool]) decoder {
 	return unquotedScalarDecoder(dst, func(text string) (bool, error) {
 		switch text {
@@ -257,7 +254,6 @@ type enumChoice[T any] struct {
 
 func choice[T any](text string, val T) enumChoice[T] { return enumChoice[T]{text, val} }
 
-// wordDecoder returns a decoder that accepts one of the given words.
 func wordDecoder(dst *yamlValue[string], words ...string) decoder {
 	return enumDecoder(dst, namedChoices(words, func(word string) string { return word })...)
 }
@@ -276,7 +272,6 @@ func namedChoices[T any](values []T, nameOf func(T) string) []enumChoice[T] {
 	return lists.Map(values, func(v T) enumChoice[T] { return choice(nameOf(v), v) })
 }
 
-// enumDecoder decodes one of the given choices.
 func enumDecoder[T any](dst *yamlValue[T], choices ...enumChoice[T]) decoder {
 	texts := lists.Map(choices, func(w enumChoice[T]) string { return w.text })
 	return scalarDecoder(dst, func(text string) (T, error) {
@@ -322,7 +317,6 @@ func firstWordHint(text string, known []string) string {
 
 var scalarTypes = []string{"string", "number", "boolean"}
 
-// stringDecoder decodes a non-empty string.
 func stringDecoder(dst *yamlValue[string]) decoder {
 	return scalarDecoder(dst, func(text string) (string, error) {
 		if strings.TrimSpace(text) == "" {

@@ -185,7 +185,6 @@ func (s mapSchema) misspelledAliasHint(key string) string {
 	return ""
 }
 
-// lookupField finds a field by its key or an alias.
 func (s mapSchema) lookupField(key string) (mapField, bool) {
 	for _, alias := range keyAliases {
 		if alias[0] == s.displayName && alias[1] == key {
@@ -206,7 +205,6 @@ func (r *parser) checkCollection(label string, n *node, kind yamltree.Kind, maxL
 	return n.Kind == kind && count <= maxLen
 }
 
-// listDecoder decodes a list of at most maxLen elements.
 func listDecoder[T any](dst *yamlValue[[]T], maxLen int, element func(*T) decoder) decoder {
 	return decoder{
 		schema: func() *jsonSchema {

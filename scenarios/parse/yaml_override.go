@@ -106,7 +106,6 @@ func (w *overrideWalker) apply(i int) *node {
 	return replacement
 }
 
-// parseOverrideValue converts the value of an override to a node.
 func (r *parser) parseOverrideValue(o scenario.Override, pos position) *node {
 	if strings.HasPrefix(o.Value, "[") || strings.HasPrefix(o.Value, "{") {
 		return loadYAML(r, []byte(o.Value), pos)

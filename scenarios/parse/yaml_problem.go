@@ -218,7 +218,6 @@ func (r *parser) sortedProblems() []scenario.Problem {
 	return all
 }
 
-// compareByPosition orders problems by line and column.
 func compareByPosition(a, b scenario.Problem) int {
 	return cmp.Or(a.Line-b.Line, a.Column-b.Column)
 }

@@ -120,7 +120,6 @@ func (c *Cluster) withoutUnusedTieredRules(rules []kafkaconfig.SettingRule) []ka
 	})
 }
 
-// tieredStorageMetrics returns the metrics of scenarios with tiered topics.
 func tieredStorageMetrics() []Metric {
 	cluster := []string{"cluster"}
 	return []Metric{

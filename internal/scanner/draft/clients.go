@@ -436,7 +436,6 @@ func (b *builder) writeGroups() {
 	}
 }
 
-// writeGroupSize writes the number of pods, and of consumers in each.
 func (b *builder) writeGroupSize(g *client) {
 	if _, ok := inventory.Count(g.Concurrency); ok {
 		b.value("    concurrency", g.Concurrency)

@@ -148,7 +148,6 @@ func (b *builder) writeControllers() {
 	}
 }
 
-// writeHardware writes the instance type and the disk size.
 func (b *builder) writeHardware() {
 	c := b.Cluster
 	b.out.Section("  hardware:", func() {

@@ -214,7 +214,6 @@ type keysID struct {
 	scope   kafkaconfig.SettingScope
 }
 
-// modelledSettingKeys returns the keys of the settings that the models use.
 func (s *search) modelledSettingKeys(l *library, scope kafkaconfig.SettingScope) []settingKeys {
 	if all := s.keys[keysID{l, scope}]; all != nil {
 		return all

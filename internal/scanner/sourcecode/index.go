@@ -130,7 +130,6 @@ func (x *index) projectOf(file string) string {
 	return s.project
 }
 
-// sourcesWith returns the files that contain a word.
 func (x *index) sourcesWith(word string) []*source {
 	const filesPerStep = 128
 	all, isKnown := x.containing[word]
@@ -335,7 +334,6 @@ func functionsIn(file *syntax.File, call *syntax.Node) (all []*syntax.Node) {
 	return all
 }
 
-// callsOf returns the calls of a function.
 func (x *index) callsOf(function *syntax.Node) []*syntax.Node {
 	found, isKnown := x.calls[function]
 	if isKnown || function.Text == "" {

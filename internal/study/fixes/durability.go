@@ -195,7 +195,6 @@ func (s *durabilitySearch) topicsAtRisk() (topics []int) {
 	return slices.Compact(topics)
 }
 
-// lossOfTopic returns the records of a topic that an objective counts.
 func (s *durabilitySearch) lossOfTopic(o *result.ObjectiveResult, topic int, labels string) (records float64) {
 	name := s.spec.Topics[topic].Name
 	analysis, metric := scenario.AnalysisOf(o.Metric)

@@ -99,7 +99,6 @@ func failoverSettings() []setting {
 	}
 }
 
-// internalTopicSettings returns the rows for the topics of the coordinators.
 func internalTopicSettings() []setting {
 	replicate := func(row setting, topic, coordinator string, isUsed func(*scenario.Spec) bool) setting {
 		row.scope = ofCluster

@@ -86,7 +86,6 @@ func (c Cache) renewBatch(ctx context.Context, s *Scenario) (Figures, error) {
 	return figures, c.write(batchFile, text.Bytes())
 }
 
-// decodeEntries returns the last entry of each seed.
 func decodeEntries(text []byte) (map[int]entry, error) {
 	entries := map[int]entry{}
 	for line := range bytes.Lines(text) {

@@ -111,7 +111,6 @@ func suggestCommand(target string, pattern *regexp.Regexp, all []test) string {
 	return suggestion
 }
 
-// goTest returns the command that runs tests in a target.
 func goTest(ctx context.Context, target string, tests []test, subtests string, flags ...string) *exec.Cmd {
 	var names, dirs []string
 	for _, t := range tests {

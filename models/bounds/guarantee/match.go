@@ -47,7 +47,6 @@ func newMatchSide(items []matchItem) scenarioMatchState {
 	return scenarioMatchState{items, make([][]int, len(items))}
 }
 
-// unpairedIndices returns the indices of the items without a counterpart.
 func (s *scenarioMatchState) unpairedIndices() []int {
 	var out []int
 	for i, partners := range s.counterpartsByItem {

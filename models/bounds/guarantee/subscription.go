@@ -55,7 +55,6 @@ func (c *setupComparison) compareSubscriptions(topics []Pair) {
 	}
 }
 
-// clientsOf returns the indices of the clients that use a topic.
 func (tc *topicClients) clientsOf(topic int) []int {
 	return lists.Map(tc.itemIndicesByTopic[topic], func(use int) int { return tc.clientIndexByItem[use] })
 }

@@ -116,7 +116,6 @@ func (f MetricFamily) withNameLabel(value string) MetricFamily {
 	return f
 }
 
-// mapSeries returns the metric family with convert applied to each of its time series.
 func (f MetricFamily) mapSeries(convert func(Clock, TimeSeries) TimeSeries) MetricFamily {
 	source := f.buildRows
 	f.buildRows = func(e *Exposition) []metricRow {

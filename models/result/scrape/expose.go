@@ -180,7 +180,6 @@ func (e *Exposition) newClusterMetricRow(cluster int, series TimeSeries, values 
 	}
 }
 
-// partitionLabelValues returns a partition's topic name and number as label values.
 func (e *Exposition) partitionLabelValues(p *Partition) []string {
 	if p.internalTopic != nil {
 		return []string{p.internalTopic.name, strconv.Itoa(p.Number)}
@@ -195,7 +194,6 @@ func (e *Exposition) clusterOf(p *Partition) int {
 	return e.Spec.Topics[p.TopicIndex].Cluster
 }
 
-// brokerIndices returns the indices in Run.Nodes of all brokers.
 func (e *Exposition) brokerIndices() []int {
 	var all []int
 	for i := range e.Nodes {

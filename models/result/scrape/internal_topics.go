@@ -112,7 +112,6 @@ func placementHistory[B moves.BrokerID](r *Run, cluster, firstNode int, placed [
 	return all
 }
 
-// internalPartitions derives the partitions of all internal topics.
 func (e *Exposition) internalPartitions() (all []Partition) {
 	if len(e.internalTopics) == 0 {
 		return nil

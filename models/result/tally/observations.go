@@ -218,7 +218,6 @@ func (c *Counts) addLatencyAndPartitionMetrics(l *metricValueList) {
 	}
 }
 
-// mergedProduceLatency merges the produce latency sketches of the given producers.
 func (c *Counts) mergedProduceLatency(producers []int) *stats.Sketch {
 	sum := new(stats.Sketch)
 	for _, p := range producers {
@@ -388,7 +387,6 @@ func (c *Counts) groupSketchWithLargestMax(sketchOf func(g *Group) *stats.Sketch
 	return worst
 }
 
-// addBrokerMetrics adds the network, disk and utilization metrics of the brokers.
 func (c *Counts) addBrokerMetrics(l *metricValueList) {
 	merge := func(sketchOf func(b *Broker) *stats.Sketch) *stats.Sketch {
 		sum := new(stats.Sketch)

@@ -22,7 +22,6 @@ type RecordCounts struct {
 	InFlightAtEnd, Truncated, WrittenButReportedFailed, DuplicatedWrites int64
 }
 
-// add adds the counts in o to r.
 func (r *RecordCounts) add(o *RecordCounts) {
 	r.Generated += o.Generated
 	r.Acked += o.Acked

@@ -24,7 +24,6 @@ const (
 // maxHosts limits the ranges and children of a group. A larger group is not counted.
 const maxHosts = 1000
 
-// A hostGroup is a group in an inventory.
 type hostGroup struct {
 	name            string
 	hosts, children []string

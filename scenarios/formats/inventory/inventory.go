@@ -312,7 +312,6 @@ func firstPresent(all ...Property) Property {
 	return Property{}
 }
 
-// filter returns a new list with the wanted items.
 func filter[T any](all []T, isWanted func(T) bool) []T {
 	return slices.DeleteFunc(slices.Clone(all), func(item T) bool { return !isWanted(item) })
 }

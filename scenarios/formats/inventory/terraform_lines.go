@@ -55,7 +55,6 @@ func (index valueIndex) set(key indexKey, at configfile.Location) {
 	index[key] = at
 }
 
-// treeOf returns the literal maps, lists and values in an expression.
 func treeOf(e hclsyntax.Expression) *yamltree.Node {
 	n := &yamltree.Node{
 		Kind: yamltree.List, File: e.Range().Filename, Line: e.Range().Start.Line,

@@ -361,7 +361,6 @@ var quantityWords = [...]string{
 		"gebeurtenissen wiadomosci komunikaty rekordy zdarzenia",
 }
 
-// isRecordNoun reports whether a word denotes records.
 func isRecordNoun(normalized string) bool {
 	return valueOfMagnitudeWord(normalized) > 0 ||
 		(normalized != "in" && isOneOf(normalized, quantityWords[IngressTraffic]))

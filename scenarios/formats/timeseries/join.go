@@ -50,7 +50,6 @@ func (s *csvSheet) joinColumns(dateColumn, timeColumn int, isHourColumn bool) {
 	}
 }
 
-// hasTimesOfDay reports whether a column holds times of day.
 func (s *csvSheet) hasTimesOfDay(column int) bool {
 	return splitTimeOfDay(timeOfDayRegex(), s.firstValue(column)) != nil
 }

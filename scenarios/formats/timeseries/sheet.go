@@ -113,7 +113,6 @@ func headingsFromComment(text string, separator rune, first row) []string {
 	return nil
 }
 
-// nonEmptyCellCount returns the number of non-empty cells in the row.
 func (r row) nonEmptyCellCount() int {
 	n := 0
 	for _, cell := range r.cells {
@@ -186,7 +185,6 @@ func (s *csvSheet) padHeadings() {
 	}
 }
 
-// columnOf returns the cells that some rows have in column i.
 func columnOf(rows []row, i int) column {
 	c := column{positionInFile: i + 1, cells: make([]string, len(rows)), lineNumbers: make([]int, len(rows))}
 	for k, r := range rows {
@@ -196,7 +194,6 @@ func columnOf(rows []row, i int) column {
 	return c
 }
 
-// otherColumns returns all columns except column i.
 func (s *csvSheet) otherColumns(i int) []column {
 	var columns []column
 	for k := range s.headings {

@@ -73,7 +73,6 @@ func isUnixTimestamp(cell string) bool {
 	return (len(whole) == 10 || len(whole) == 13) && whole[0] == '1' && strings.Trim(whole, "0123456789") == ""
 }
 
-// isTimeHeading reports whether a heading names a time column.
 func isTimeHeading(name string) bool {
 	for _, word := range []string{
 		"time", "date", "zeit", "datum", "uhr", "heure", "horodat", "hora", "fecha", "tijd", "czas",

@@ -133,7 +133,6 @@ func (l *chartLoader) explain(folder string, err error) *Failure {
 	return &Failure{configfile.Location{File: metadata}, "Helm cannot load the chart; `helm lint` shows the reason"}
 }
 
-// list returns the files of the chart in a folder, and the paths of its subcharts.
 func (l *chartLoader) list(folder string) (files []*loader.BufferedFile, subcharts []string) {
 	for _, name := range l.names {
 		relative, isInside := strings.CutPrefix(name, folder+"/")

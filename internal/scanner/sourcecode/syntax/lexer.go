@@ -53,7 +53,6 @@ type token struct {
 	closer     int  // index of the bracket that closes this one; 0 for other tokens
 }
 
-// A lexer collects the tokens of a text.
 type lexer struct {
 	text      string
 	tokens    []token

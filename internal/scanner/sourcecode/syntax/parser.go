@@ -370,7 +370,6 @@ func (p *parser) afterTypeArguments(i int) int {
 	return i
 }
 
-// skipType skips the type of a declaration.
 func (p *parser) skipType() {
 	for start := p.next; p.peek().kind != endToken && !p.peek().isOneOf(", ; = by") &&
 		(p.next == start || !p.peek().startsLine); {

@@ -167,7 +167,6 @@ func (p *parser) catchClause() *Node {
 	return clause.Arm
 }
 
-// loopStatement returns the body of a loop.
 func (p *parser) loopStatement() *Node {
 	loop := p.add(&Node{})
 	p.loop = loop
