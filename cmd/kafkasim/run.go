@@ -11,7 +11,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafkasim/kafkasim/cmd/internal/memory"
 	"github.com/kafkasim/kafkasim/internal/study"
+	"github.com/kafkasim/kafkasim/internal/study/windows"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -20,6 +22,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/bug"
+	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 type runOptions struct {
@@ -295,4 +298,46 @@ func interruptedAfterRuns(spec *scenario.Spec, finished int) error {
 	}
 	return interruptedErrorf("%s: interrupted after %s; the result covers only the finished runs",
 		spec.Name, formatRunCount(finished, spec.Replications))
+}
+
+// noteUnusedExactFlag explains why --exact has added nothing to a result, if that is so.
+func (s *session) noteUnusedExactFlag(set *result.Set) {
+	switch set.Plane {
+	case modelname.Batch:
+		s.logf("%s: --exact adds nothing, because this scenario was already simulated in full detail", set.Scenario)
+	case modelname.Yearly:
+		s.logf("%s: --exact does not apply to a yearly estimate; schedule the fault in a scenario of a day instead",
+			set.Scenario)
+	}
+}
+
+func (s *session) exactMemoryGuard(spec *scenario.Spec) windows.MemoryGuard {
+	return func(bytesPerRun unit.Bytes, workers int) (int, error) {
+		return s.admitRuns(memory.Demand{
+			Name:        spec.Name + " --exact",
+			BytesPerRun: bytesPerRun,
+			Workers:     workers,
+			Advice:      "reduce the producers' rate or the duration of the faults, or remove --exact",
+		})
+	}
+}
+
+// requestedAnalyses returns the further analyses that the flags ask for.
+func (o *runOptions) requestedAnalyses() []scenario.Analysis {
+	if o.addsNines {
+		return []scenario.Analysis{scenario.OneYear}
+	}
+	return nil
+}
+
+// noteUnusedNinesFlag explains why --nines has added no year to a result, if that is so.
+func (s *session) noteUnusedNinesFlag(set *result.Set) {
+	switch {
+	case set.Yearly != nil:
+	case set.Plane == modelname.Yearly:
+		s.logf("%s: --nines adds nothing, because this result is already a yearly estimate", set.Scenario)
+	case set.HardwareGuess != nil:
+		s.logf("%s: --nines adds nothing, because the default hardware is the bottleneck; name your hardware first",
+			set.Scenario)
+	}
 }

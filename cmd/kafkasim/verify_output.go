@@ -1,10 +1,12 @@
 package main
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 
 	"github.com/kafkasim/kafkasim/harness/verify"
 	"github.com/kafkasim/kafkasim/harness/verify/verifier"
@@ -13,6 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // daySuite is the shipped suite that is also scored like a series of generated scenarios.
@@ -123,4 +126,16 @@ func (v *predictionVerifier) writePlots(compared *verify.Verification) error {
 		return v.writeFigures(v.options.plotDir, []*plot.Figure{figure}, ".svg", ".png")
 	}
 	return nil
+}
+
+// saveSmallCopy writes the text and the origin of the named scenario to dir, if it is a small copy.
+func (v *predictionVerifier) saveSmallCopy(dir, name string) error {
+	origin := v.smallCopies[name]
+	if origin == nil {
+		return nil
+	}
+	spec := v.specs[slices.IndexFunc(v.specs, func(s *scenario.Spec) bool { return s.Name == name })]
+	writeOrigin := func(w io.Writer) error { return json.NewEncoder(w).Encode(origin) }
+	return errors.Join(v.writeBytes(filepath.Join(dir, verifier.SmallCopyScenarioFile), []byte(spec.Text)),
+		v.writeFile(filepath.Join(dir, verifier.SmallCopyOriginFile), writeOrigin))
 }

@@ -8,6 +8,9 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
+	"github.com/kafkasim/kafkasim/models/compaction"
+	"github.com/kafkasim/kafkasim/models/kafka/tiered"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/formats/configfile"
 	"github.com/kafkasim/kafkasim/scenarios/formats/configfile/edit"
 	"github.com/kafkasim/kafkasim/scenarios/formats/inventory"
@@ -334,4 +337,30 @@ func (in *inspector) describeIneffective(group []inventory.IneffectiveSetting) F
 func (in *inspector) isWrittenAsWeak(at configfile.Location) bool {
 	return in.lineAt != nil && at.Line > 0 && slices.ContainsFunc(wordRegex().FindAllString(in.lineAt(at), -1),
 		func(word string) bool { return strings.TrimPrefix(word, "-") == "1" }) // The hyphen is that of ${N:-1}.
+}
+
+// DiskSpaceRule is the rule for disks that fill up without any failure.
+const DiskSpaceRule = "disk-space"
+
+// checkDiskSpace finds logs that outgrow the disks too slowly for the simulated failures to show it.
+// Without any information on the traffic, it only adds notes.
+func (r *Report) checkDiskSpace(s *Setup) {
+	if s.Spec.HasDiskSize() && s.Spec.DiskAssumption != "" {
+		r.Notes = append(r.Notes, s.Spec.DiskAssumption)
+	}
+
+	retention := slices.DeleteFunc(s.Spec.Caveats(), func(w diag.Warning) bool { return w.Kind != diag.DisksTooSmall })
+	for _, text := range diag.Texts(slices.Concat(retention, tiered.OverloadWarnings(s.Spec),
+		compaction.OverloadWarnings(s.Spec))) {
+		if s.IsTrafficAssumed {
+			r.Notes = append(r.Notes, "at the assumed traffic, "+text)
+			continue
+		}
+		r.addClusterFinding(s, Finding{
+			Severity: Warning, Rule: DiskSpaceRule, statement: "The disks may fill up without any failure",
+			Evidence: format.Capitalize(text) + ".",
+			Fix: "First check each topic's traffic, because --rate divides the total equally. " +
+				"Save the scenario with --write, correct its rates, and run `kafkasim plan --cluster FILE`.",
+		})
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -192,4 +193,42 @@ func (m *Metric) StoredQuantile(q float64) float64 {
 		}
 	}
 	return math.NaN()
+}
+
+// Kind is the type of a metric, as defined in the metric catalogue.
+type Kind = scenario.MetricKind
+
+// The kinds of metrics. The zero Kind is invalid.
+const (
+	Count = scenario.CountMetric // a metric with one integer per run
+	Gauge = scenario.GaugeMetric // a metric with one real number per run
+	// Ratio is a metric with one numerator and denominator per run; the quotient is in [0, 1].
+	Ratio        = scenario.RatioMetric
+	Distribution = scenario.DistributionMetric // a metric with many values per run, such as a latency
+)
+
+// MaxOrZero returns the highest value of a metric in any run, or 0 if the metric has no value.
+func (s *Set) MaxOrZero(name string) float64 {
+	if m, found := s.Metric(name); found {
+		if e := s.EstimateMax(m); e.RunCount > 0 {
+			return e.Value
+		}
+	}
+	return 0
+}
+
+// MeanOrZero returns the mean of a metric over all runs, or 0 if the metric has no value.
+func (s *Set) MeanOrZero(name string) float64 {
+	if m, found := s.Metric(name); found && !math.IsNaN(m.Mean) {
+		return m.Mean
+	}
+	return 0
+}
+
+// SumOfMeans returns the sum of MeanOrZero over several metrics with the same labels.
+func (s *Set) SumOfMeans(names []string, labels string) (sum float64) {
+	for _, name := range names {
+		sum += s.MeanOrZero(name + labels)
+	}
+	return sum
 }

@@ -85,3 +85,12 @@ type Series struct {
 	Name   string    // name of the time series, including labels, such as lag.records{group=g}
 	Values []float64 // one value per sample time; NaN where there is no data
 }
+
+// ReassignmentDetails describes a reassignment or a broker replacement in the flow model.
+type ReassignmentDetails struct {
+	// fraction of the data that the new replicas had when the load ended
+	CopiedFraction float64 `json:"copied"`
+	LimitedBy      string  `json:"limited_by,omitempty"` // what limited the copy rate for the longest time, as a phrase
+	// ProjectedSeconds extrapolates the total duration of an unfinished copy. It is 0 if unknown.
+	ProjectedSeconds float64 `json:"projected_seconds,omitempty"`
+}

@@ -337,3 +337,55 @@ func connectionRule(name string, field *time.Duration) SettingRule {
 	s := connectionSettings[name]
 	return SettingRule{name, s.defaultValue, s.description, bindMillis(s.valid, field)}
 }
+
+// A Setting is one name-value pair from a scenario file: a Kafka setting under config, a client
+// option under client_options, or a key of an inline hardware profile. Value is the text as
+// written, without quotes. Lines and columns start at 1. If the setting comes from the n-th --set
+// override, its line numbers are -n.
+type Setting struct {
+	Name, Value            string
+	Line, Column           int // position of the setting's name in the scenario file
+	ValueLine, ValueColumn int // position of the setting's value in the scenario file
+	// ImportLocation is the setting's position in an imported file, or "" if it was not imported.
+	// For an imported setting, Line and Column give the place where the scenario file names the
+	// imported file.
+	ImportLocation string `json:"-"`
+	// name of the framework, such as Spring Boot, whose default this value is; "" if set explicitly
+	DefaultSource string `json:"-"`
+	// Status is what the simulation does with the setting. Reason explains any status other than Modelled.
+	Status SettingStatus `json:"-"`
+	Reason string        `json:"-"`
+}
+
+// ValidateBrokerSetting returns an error if a cluster's config may not contain the given broker
+// setting and value. It does not check constraints between settings.
+func ValidateBrokerSetting(name, value string) error {
+	return applySetting(BrokerScope, BrokerScope.NamesAndRules().Rules(), name, value)
+}
+
+// ValidateTopicSetting returns an error if a topic's config may not contain the given setting and
+// value.
+func ValidateTopicSetting(name, value string) error {
+	return applySetting(TopicScope, TopicScope.NamesAndRules().Rules(), name, value)
+}
+
+func applySetting(scope SettingScope, rules []SettingRule, name, value string) error {
+	rule, ok := FindRule(rules, name)
+	if !ok {
+		return fmt.Errorf("scenarios: %s", ExplainUnusedSetting(scope, name, rules))
+	}
+	if err := rule.Set(strings.TrimSpace(value)); err != nil {
+		return fmt.Errorf("scenarios: %s: %w", name, err)
+	}
+	return nil
+}
+
+// LookupClientSetting reports whether Kafka's producer or consumer has a setting with the given
+// name. If not, it also returns the closest name, or "" if none is close.
+func LookupClientSetting(name string) (known bool, suggestion string) {
+	all := strings.Fields(ProducerSettingNames + ConsumerSettingNames)
+	if slices.Contains(all, name) {
+		return true, ""
+	}
+	return false, diag.Suggest(name, all)
+}

@@ -56,3 +56,17 @@ func recordRateDecoder(dst *yamlValue[unit.Rate], meanRecordSize unit.Bytes) dec
 		return unit.Rate(v), err
 	}, quantityJSONSchema(both))
 }
+
+// peekMeanRecordSize returns the mean record_size in a producer's node, or 0 if it is missing or
+// invalid.
+func peekMeanRecordSize(producer *node) unit.Bytes {
+	size := producer.Use("record_size")
+	if size.IsMap() {
+		size = size.Use("mean")
+	}
+	bytes, err := quantity.DecodeBytes(size.TrimmedText())
+	if err != nil {
+		return 0
+	}
+	return unit.Bytes(bytes)
+}

@@ -1,6 +1,10 @@
 package yamltree
 
-import "strings"
+import (
+	"math"
+	"strconv"
+	"strings"
+)
 
 // NormalizeSpaces replaces tabs, and the special spaces that word processors and web pages insert,
 // with ordinary spaces. YAML treats special spaces as letters, and the parser drops tabs inside
@@ -45,4 +49,16 @@ func linesInsideBrackets(lines []string) []bool {
 		}
 	}
 	return within
+}
+
+// WithoutExponent writes out a whole number such as 4.32e+07, which is how Helm prints large values. Kubernetes does
+// so when it converts YAML to JSON (sigs.k8s.io/yaml). Any other text is returned unchanged.
+func WithoutExponent(text string) string {
+	if !strings.ContainsAny(text, "eE") {
+		return text
+	}
+	if n, err := strconv.ParseFloat(text, 64); err == nil && n == math.Trunc(n) && math.Abs(n) < math.MaxInt64 {
+		return strconv.FormatInt(int64(n), 10)
+	}
+	return text
 }
