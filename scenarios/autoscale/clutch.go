@@ -14,16 +14,14 @@ var clutchAutoscalerKind = Kind{
 	TargetConfigKey:  "set_point",
 	UsesOffsets:      true,
 	ConfigKeys: []ConfigKey{
-		newConfigKey("set_point", FractionValue, "target CPU usage (default: 60 %)", "60 %"),
-		newConfigKey("rope_low", FractionValue, "tolerated deviation below the set point (default: 0 %)", "0 %"),
-		newConfigKey("rope_high", FractionValue, "tolerated deviation above the set point (default: 25 %)", "25 %"),
-		newConfigKey("kp", NumberValue,
-			"proportional gain, applied to the error in percentage points (default: 0.01)", "0.01"),
-		newConfigKey("kd", NumberValue, "derivative gain (default: 0.01)", "0.01"),
+		newConfigKey("set_point", FractionValue, "target CPU usage", "60 %"),
+		newConfigKey("rope_low", FractionValue, "tolerated deviation below the set point", "0 %"),
+		newConfigKey("rope_high", FractionValue, "tolerated deviation above the set point", "25 %"),
+		newConfigKey("kp", NumberValue, "proportional gain, applied to the error in percentage points", "0.01"),
+		newConfigKey("kd", NumberValue, "derivative gain", "0.01"),
 		newConfigKey("max_adjustment", NumberValue,
-			"maximum number of consumers added per evaluation to clear lag (default: 10)", "10"),
-		newConfigKey("cooldown", DurationValue, "minimum time between two scaling actions (default: 300 s)",
-			"300 s"),
+			"maximum number of consumers added per evaluation to clear lag", "10"),
+		newConfigKey("cooldown", DurationValue, "minimum time between two scaling actions", "300 s"),
 	},
 	newScaler: newClutchScaler,
 }
@@ -79,12 +77,9 @@ type clutchReading struct {
 	backlogInMemberSeconds float64 // backlog divided by the processing rate of one member
 }
 
-func (c *clutchScaler) NextEvaluationAt() time.Duration { return c.nextDueAt }
-
 func (c *clutchScaler) Evaluate(state *GroupState) Decision {
-	now := c.nextDueAt
+	now := c.advance()
 	n := state.RequestedMembers
-	c.nextDueAt += c.interval
 	reading := clutchReading{cpuPercent: 100 * state.CPUUtilization}
 	backlog := c.backlogEstimator.update(now, state)
 	if state.ProcessedRecordsPerSecond > 0 {

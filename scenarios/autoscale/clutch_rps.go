@@ -12,21 +12,19 @@ var clutchRPSAutoscalerKind = Kind{
 	DefaultMetric:    "records_per_second",
 	UsesOffsets:      true,
 	ConfigKeys: []ConfigKey{
-		newConfigKey("rope_low", FractionValue, "tolerated deviation below the set point (default: 30 %)", "30 %"),
-		newConfigKey("rope_high", FractionValue, "tolerated deviation above the set point (default: 0 %)", "0 %"),
+		newConfigKey("rope_low", FractionValue, "tolerated deviation below the set point", "30 %"),
+		newConfigKey("rope_high", FractionValue, "tolerated deviation above the set point", "0 %"),
 		newConfigKey("integral_decay", FractionValue,
-			"fraction of the accumulated error that is dropped at each evaluation (default: 0.1)", "0.1"),
+			"fraction of the accumulated error that is dropped at each evaluation", "0.1"),
 		newConfigKey("scale_up_above_pct", FractionValue,
-			"smallest relative increase that triggers a scale-up (default: 0 %)", "0 %"),
+			"smallest relative increase that triggers a scale-up", "0 %"),
 		newConfigKey("scale_down_below_pct", FractionValue,
-			"smallest relative decrease that triggers a scale-down (default: 0 %)", "0 %"),
-		newConfigKey("scale_up_multiplier", NumberValue, "factor applied to each scale-up step (default: 1)", "1"),
-		newConfigKey("scale_down_multiplier", NumberValue, "factor applied to each scale-down step (default: 1)",
-			"1"),
+			"smallest relative decrease that triggers a scale-down", "0 %"),
+		newConfigKey("scale_up_multiplier", NumberValue, "factor applied to each scale-up step", "1"),
+		newConfigKey("scale_down_multiplier", NumberValue, "factor applied to each scale-down step", "1"),
 		newConfigKey("learn", DurationValue,
-			"how long the autoscaler observes the rate before it first scales (default: 10 min)", "10 min"),
-		newConfigKey("cooldown", DurationValue, "minimum time between two scaling actions (default: 300 s)",
-			"300 s"),
+			"how long the autoscaler observes the rate before it first scales", "10 min"),
+		newConfigKey("cooldown", DurationValue, "minimum time between two scaling actions", "300 s"),
 	},
 	newScaler: newClutchRPSScaler,
 }
@@ -79,12 +77,9 @@ func newClutchRPSScaler(config *Config, evaluationTicker ticker) Scaler {
 	}
 }
 
-func (c *clutchRPSScaler) NextEvaluationAt() time.Duration { return c.nextDueAt }
-
 func (c *clutchRPSScaler) Evaluate(state *GroupState) Decision {
-	now := c.nextDueAt
+	now := c.advance()
 	n := state.RequestedMembers
-	c.nextDueAt += c.interval
 	backlog := c.backlogEstimator.update(now, state)
 	if state.ReadyMembers == 0 {
 		return decisionWithoutMetric(n)

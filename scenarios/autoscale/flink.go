@@ -13,33 +13,26 @@ var flinkAutoscalerKind = Kind{
 	DefaultMetric:    "records_per_second",
 	UsesOffsets:      true,
 	ConfigKeys: []ConfigKey{
-		newConfigKey("catch_up", DurationValue, "time within which a backlog should be cleared (default: 30 min)",
-			"30 min"),
+		newConfigKey("catch_up", DurationValue, "time within which a backlog should be cleared", "30 min"),
 		newConfigKey("restart_time", DurationValue,
-			"expected downtime of a rescaling, for which extra capacity is reserved (default: 5 min)", "5 min"),
-		newConfigKey("utilization_target", FractionValue, "utilization to scale to (default: 0.7)", "0.7"),
-		newConfigKey("utilization_min", FractionValue,
-			"utilization below which the group scales down (default: 0.4)", "0.4"),
-		newConfigKey("utilization_max", FractionValue, "utilization above which the group scales up (default: 1)",
-			"1"),
+			"expected downtime of a rescaling, for which extra capacity is reserved", "5 min"),
+		newConfigKey("utilization_target", FractionValue, "utilization to scale to", "0.7"),
+		newConfigKey("utilization_min", FractionValue, "utilization below which the group scales down", "0.4"),
+		newConfigKey("utilization_max", FractionValue, "utilization above which the group scales up", "1"),
 		newConfigKey("max_scale_down_factor", FractionValue,
-			"largest fraction of the group that one rescaling removes (default: 0.6)", "0.6"),
+			"largest fraction of the group that one rescaling removes", "0.6"),
 		newConfigKey("max_scale_up_factor", NumberValue,
-			"largest increase in one rescaling, as a multiple of the group size (default: 100000)", "100000"),
-		newConfigKey("scale_down_interval", DurationValue, "how long a scale-down is delayed (default: 1 h)",
-			"1 h"),
-		newConfigKey("metrics_window", DurationValue,
-			"period over which the metrics are averaged (default: 15 min)", "15 min"),
+			"largest increase in one rescaling, as a multiple of the group size", "100000"),
+		newConfigKey("scale_down_interval", DurationValue, "how long a scale-down is delayed", "1 h"),
+		newConfigKey("metrics_window", DurationValue, "period over which the metrics are averaged", "15 min"),
 		newConfigKey("stabilization_interval", DurationValue,
-			"time after a rescaling in which the metrics are ignored (default: 5 min)", "5 min"),
-		newConfigKey("lag_threshold", DurationValue,
-			"backlog above which the job counts as catching up (default: 30 s)", "30 s"),
-		newConfigKey("backlog_threshold", DurationValue,
-			"backlog above which the job does not scale down (default: 5 min)", "5 min"),
+			"time after a rescaling in which the metrics are ignored", "5 min"),
+		newConfigKey("lag_threshold", DurationValue, "backlog above which the job counts as catching up", "30 s"),
+		newConfigKey("backlog_threshold", DurationValue, "backlog above which the job does not scale down", "5 min"),
 		newConfigKey("block_ineffective_scaling", BoolValue,
-			"stop scaling up if the last scale-up was ineffective (default: false)", "false"),
+			"stop scaling up if the last scale-up was ineffective", "false"),
 		newConfigKey("ineffective_threshold", FractionValue,
-			"fraction of the expected capacity gain below which a scale-up is ineffective (default: 0.1)", "0.1"),
+			"fraction of the expected capacity gain below which a scale-up is ineffective", "0.1"),
 	},
 	newScaler: newFlinkScaler,
 }
@@ -112,12 +105,9 @@ type flinkReading struct {
 	backlogRecords           float64 // records waiting to be processed
 }
 
-func (f *flinkScaler) NextEvaluationAt() time.Duration { return f.nextDueAt }
-
 func (f *flinkScaler) Evaluate(state *GroupState) Decision {
-	now := f.nextDueAt
+	now := f.advance()
 	n := state.RequestedMembers
-	f.nextDueAt += f.interval
 	backlog := f.backlogEstimator.update(now, state)
 	reading, ok := f.delayedReadings.pushAndReadDelayed(now, flinkReading{
 		now, state.ProcessedRecordsPerSecond, f.backlogEstimator.inputRecordsPerSecond, state.Utilization, backlog,

@@ -54,30 +54,38 @@ var hpaConfigKeys = []ConfigKey{
 	withOmitDefault(newConfigKey("requests", KubernetesQuantityValue,
 		"CPU request of a pod, such as 500m; the cpu metric is then relative to it", "")),
 	withOmitDefault(newConfigKey("limits", KubernetesQuantityValue, "CPU limit of a pod", "")),
-	newConfigKey("tolerance", ToleranceValue,
-		"relative deviation from the target that causes no scaling (default: 0.1)", "0.1"),
+	newConfigKey("tolerance", ToleranceValue, "relative deviation from the target that causes no scaling", "0.1"),
 	newConfigKey("scale_up_stabilization_window", DurationValue,
-		"scale up only to the lowest recommendation in this window (default: 0 s)", "0 s"),
+		"scale up only to the lowest recommendation in this window", "0 s"),
 	newConfigKey("scale_down_stabilization_window", DurationValue,
-		"scale down only to the highest recommendation in this window (default: 300 s)", "300 s"),
-	newConfigKey("scale_up_percent", FractionValue,
-		"maximum growth per period (default: 100 %, unless scale_up_pods is set)", "100 %"),
-	newConfigKey("scale_up_pods", IntValue,
-		"maximum number of pods added per period (default: 4, unless scale_up_percent is set)", "4"),
-	newConfigKey("scale_up_period", IntervalValue,
-		"period to which scale_up_pods and scale_up_percent apply (default: 15 s)", "15 s"),
-	newConfigKey("scale_up_select_policy",
-		EnumValue, "max or min picks the policy that allows the larger or smaller change; "+
-			"disabled prevents scaling up (default: max)", "max", "max", "min", "disabled"),
-	newConfigKey("scale_down_percent", FractionValue,
-		"maximum shrinkage per period (default: 100 %, unless scale_down_pods is set)", "100 %"),
-	newConfigKey("scale_down_pods", IntValue, "maximum number of pods removed per period; 0 disables this policy",
-		"0"),
+		"scale down only to the highest recommendation in this window", "300 s"),
+	{
+		Name: "scale_up_percent", Type: FractionValue, Default: "100 %",
+		Description: "maximum growth per period (default: 100 %, unless scale_up_pods is set)",
+	},
+	{
+		Name: "scale_up_pods", Type: IntValue, Default: "4",
+		Description: "maximum number of pods added per period (default: 4, unless scale_up_percent is set)",
+	},
+	newConfigKey("scale_up_period", IntervalValue, "period to which scale_up_pods and scale_up_percent apply", "15 s"),
+	newConfigKey("scale_up_select_policy", EnumValue,
+		"max or min picks the policy that allows the larger or smaller change; "+
+			"disabled prevents scaling up",
+		"max", "max", "min", "disabled"),
+	{
+		Name: "scale_down_percent", Type: FractionValue, Default: "100 %",
+		Description: "maximum shrinkage per period (default: 100 %, unless scale_down_pods is set)",
+	},
+	{
+		Name: "scale_down_pods", Type: IntValue, Default: "0",
+		Description: "maximum number of pods removed per period; 0 disables this policy",
+	},
 	newConfigKey("scale_down_period", IntervalValue,
-		"period to which scale_down_pods and scale_down_percent apply (default: 15 s)", "15 s"),
-	newConfigKey("scale_down_select_policy",
-		EnumValue, "max or min picks the policy that allows the larger or smaller change; "+
-			"disabled prevents scaling down (default: max)", "max", "max", "min", "disabled"),
+		"period to which scale_down_pods and scale_down_percent apply", "15 s"),
+	newConfigKey("scale_down_select_policy", EnumValue,
+		"max or min picks the policy that allows the larger or smaller change; "+
+			"disabled prevents scaling down",
+		"max", "max", "min", "disabled"),
 }
 
 // hpaController models the Kubernetes HorizontalPodAutoscaler controller. It applies stabilization

@@ -11,11 +11,12 @@ var hpaAutoscalerKind = Kind{
 	Name: "hpa", SupportedMetrics: SupportedMetricNames, TargetConfigKey: "target", UsesHPA: true,
 	ConfigKeys: append([]ConfigKey{
 		newConfigKey("target", MetricUnitValue, "target value per consumer, in the metric's unit", ""),
-		withOmitDefault(newConfigKey("metric_type",
-			EnumValue, "average_value divides the metric among the pods; "+
-				"value multiplies the pod count by metric/target (default: average_value, "+
-				"or value for a metric that cannot be divided among pods)", "average_value", "average_value",
-			"value")),
+		{
+			Name: "metric_type", Type: EnumValue, Default: "average_value", OmitDefault: true,
+			AllowedValues: []string{"average_value", "value"},
+			Description: "average_value divides the metric among the pods; value multiplies the pod count by " +
+				"metric/target (default: average_value, or value for a metric that cannot be divided among pods)",
+		},
 	}, hpaConfigKeys...),
 	newScaler: newPodAutoscaler,
 }
@@ -96,12 +97,9 @@ func newPodAutoscaler(config *Config, evaluationTicker ticker) Scaler {
 	return p
 }
 
-func (p *podAutoscaler) NextEvaluationAt() time.Duration { return p.nextDueAt }
-
 func (p *podAutoscaler) Evaluate(state *GroupState) Decision {
-	now := p.nextDueAt
+	now := p.advance()
 	n := state.RequestedMembers
-	p.nextDueAt += p.interval
 	p.hasHadMembers = p.hasHadMembers || n > 0
 	if !p.hasHadMembers {
 		state = withEarlierCommits(state)

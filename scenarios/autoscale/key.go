@@ -14,7 +14,11 @@ type ConfigKey struct {
 	OmitDefault bool
 }
 
+// newConfigKey returns a key whose description ends with its default, if it has one.
 func newConfigKey(name string, valueType ValueType, doc, defaultValue string, allowed ...string) ConfigKey {
+	if defaultValue != "" {
+		doc += " (default: " + defaultValue + ")"
+	}
 	return ConfigKey{Name: name, Type: valueType, Description: doc, Default: defaultValue, AllowedValues: allowed}
 }
 

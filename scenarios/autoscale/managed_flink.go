@@ -28,16 +28,13 @@ func newManagedFlinkScaler(config *Config, evaluationTicker ticker) Scaler {
 	}
 }
 
-func (m *managedFlinkScaler) NextEvaluationAt() time.Duration { return m.nextDueAt }
-
 func (m *managedFlinkScaler) Evaluate(state *GroupState) Decision {
 	const (
 		highCPU, highPoints = 0.75, 15
 		lowCPU, lowPoints   = 0.10, 360
 	)
-	now := m.nextDueAt
+	now := m.advance()
 	n := state.RequestedMembers
-	m.nextDueAt += m.interval
 	cpu, ok := m.cpuGauge.read(now, state)
 	if !ok {
 		return decisionWithoutMetric(n)

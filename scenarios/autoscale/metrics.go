@@ -8,6 +8,16 @@ import (
 // A ticker holds the period and the next due time of a recurring action.
 type ticker struct{ nextDueAt, interval time.Duration }
 
+// NextEvaluationAt implements that method of Scaler for a scaler that embeds a ticker.
+func (t *ticker) NextEvaluationAt() time.Duration { return t.nextDueAt }
+
+// advance returns the time that is due, and moves on by one interval.
+func (t *ticker) advance() time.Duration {
+	now := t.nextDueAt
+	t.nextDueAt += t.interval
+	return now
+}
+
 // advanceIfDue reports whether the ticker is due and, if it is, advances it by one interval.
 func (t *ticker) advanceIfDue(now time.Duration) bool {
 	if now < t.nextDueAt {

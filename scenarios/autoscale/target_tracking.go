@@ -10,18 +10,14 @@ var targetTrackingAutoscalerKind = Kind{
 	Name: "target_tracking", SupportedMetrics: SupportedMetricNames, TargetConfigKey: "target",
 	ConfigKeys: []ConfigKey{
 		newConfigKey("target", MetricUnitValue, "target value per consumer, in the metric's unit", ""),
-		newConfigKey("scale_out_cooldown", DurationValue, "cooldown after adding consumers (default: 300 s)",
-			"300 s"),
-		newConfigKey("scale_in_cooldown", DurationValue, "cooldown after removing consumers (default: 300 s)",
-			"300 s"),
+		newConfigKey("scale_out_cooldown", DurationValue, "cooldown after adding consumers", "300 s"),
+		newConfigKey("scale_in_cooldown", DurationValue, "cooldown after removing consumers", "300 s"),
 		newConfigKey("high_points", PositiveIntValue,
-			"consecutive data points above the target that trigger a scale-out (default: 3)", "3"),
+			"consecutive data points above the target that trigger a scale-out", "3"),
 		newConfigKey("low_points", PositiveIntValue,
-			"consecutive data points below low_at that trigger a scale-in (default: 15)", "15"),
-		newConfigKey("low_at", FractionValue,
-			"fraction of the target below which a data point counts as low (default: 0.9)", "0.9"),
-		withOmitDefault(newConfigKey("point", IntervalValue,
-			"period over which each data point is averaged (default: 1 min)", "1 min")),
+			"consecutive data points below low_at that trigger a scale-in", "15"),
+		newConfigKey("low_at", FractionValue, "fraction of the target below which a data point counts as low", "0.9"),
+		withOmitDefault(newConfigKey("point", IntervalValue, "period over which each data point is averaged", "1 min")),
 	},
 	newScaler: newTargetTrackingScaler,
 }
@@ -71,12 +67,9 @@ func newTargetTrackingScaler(config *Config, evaluationTicker ticker) Scaler {
 	}
 }
 
-func (t *targetTrackingScaler) NextEvaluationAt() time.Duration { return t.nextDueAt }
-
 func (t *targetTrackingScaler) Evaluate(state *GroupState) Decision {
-	now := t.nextDueAt
+	now := t.advance()
 	n := state.RequestedMembers
-	t.nextDueAt += t.interval
 	value, ok := t.metric.read(now, state)
 	if ok {
 		t.metricSampleSum += value

@@ -10,13 +10,12 @@ var thresholdAutoscalerKind = Kind{
 			"scale up above this value per consumer, in the metric's unit", ""),
 		newConfigKey("scale_down_below", MetricUnitValue,
 			"scale down below this value per consumer, in the metric's unit", ""),
-		newConfigKey("increment", IntValue, "number of consumers added per step (default: 1)", "1"),
-		newConfigKey("decrement", IntValue, "number of consumers removed per step (default: 1)", "1"),
+		newConfigKey("increment", IntValue, "number of consumers added per step", "1"),
+		newConfigKey("decrement", IntValue, "number of consumers removed per step", "1"),
 		newConfigKey("points", PositiveIntValue,
-			"how many of the last of_points data points must cross the threshold (default: 1)", "1"),
-		newConfigKey("of_points", PositiveIntValue, "number of recent data points to consider (default: 1)", "1"),
-		newConfigKey("cooldown", DurationValue, "minimum time between two scaling actions (default: 300 s)",
-			"300 s"),
+			"how many of the last of_points data points must cross the threshold", "1"),
+		newConfigKey("of_points", PositiveIntValue, "number of recent data points to consider", "1"),
+		newConfigKey("cooldown", DurationValue, "minimum time between two scaling actions", "300 s"),
 		withOmitDefault(newConfigKey("cooldown_up", DurationValue,
 			"minimum time between any scaling action and a scale-up (default: cooldown)", "")),
 		withOmitDefault(newConfigKey("cooldown_down", DurationValue,
@@ -65,12 +64,9 @@ func newThresholdScaler(config *Config, evaluationTicker ticker) Scaler {
 	}
 }
 
-func (t *thresholdScaler) NextEvaluationAt() time.Duration { return t.nextDueAt }
-
 func (t *thresholdScaler) Evaluate(state *GroupState) Decision {
-	now := t.nextDueAt
+	now := t.advance()
 	n := state.RequestedMembers
-	t.nextDueAt += t.interval
 	value, ok := t.metric.read(now, state)
 	if !ok {
 		return decisionWithoutMetric(n)
