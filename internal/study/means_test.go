@@ -2,7 +2,6 @@ package study_test
 
 import (
 	"math"
-	"path/filepath"
 	"slices"
 	"testing"
 
@@ -14,14 +13,14 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
-// After its own fix, the example loses 61,000 records in the flow model, and 115,000 in the first run of a window.
+// With six consumers, the scenario loses 61,000 records in the flow model, and 115,000 in the first run of a window.
 func TestLossFromAWindowIsTheMeanOfSeveralRuns(t *testing.T) {
 	const fullSizeMean = 92_000 // of 30 batch runs of the minutes around the faults, at the peak rate
 	t.Parallel()
 	effort.Long(t)
 
-	example := filepath.Join("..", "..", "docs", "examples", "cluster.yaml")
-	set := runWith(t, example, study.Options{Skip: withoutCause},
+	file := windowCase("crash-at-the-peak")
+	set := runWith(t, file, study.Options{Skip: withoutCause},
 		"consumers.sessions.autoscaler.max=6", "objectives=[max(lag.time) < 5 min]")
 
 	f := set.BatchCheck.FigureOf(metricname.RecordsLostAcked, wait.Max)
@@ -41,8 +40,8 @@ func TestEachFaultHasAWindowWithoutObjectives(t *testing.T) {
 	t.Parallel()
 	effort.Long(t)
 
-	example := filepath.Join("..", "..", "docs", "examples", "cluster.yaml")
-	set := runWith(t, example, study.Options{Skip: withoutCause}, "objectives=[]", "runs=2")
+	file := windowCase("crash-at-the-peak")
+	set := runWith(t, file, study.Options{Skip: withoutCause}, "objectives=[]", "runs=2")
 	isSkipped := func(w result.ExactWindow) bool { return w.Skipped != nil && w.Skipped.Kind == result.SkipOverBudget }
 	if slices.ContainsFunc(nonempty.List(t, set.Exact), isSkipped) {
 		t.Errorf("a window was skipped to save time: %+v", set.Exact)

@@ -43,8 +43,7 @@ faults: [{at: 12 h, kind: broker_crash, target: broker %d, duration: 1 min}]`, c
 	}
 }
 
-// Broker 1 writes alone for a minute, and then crashes. Only clicks allows an unclean election. The faults and settings
-// are those of docs/examples/cluster.yaml.
+// Broker 1 writes alone for a minute, and then crashes. Only clicks allows an unclean election.
 const uncleanElection = `scenario: unclean
 duration: 24 h
 cluster: {brokers: 3, zones: [a, b, c], controllers: 1, config: {min.insync.replicas: 2}}
