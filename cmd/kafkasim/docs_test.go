@@ -121,6 +121,7 @@ func commandStubs() []commandStub {
 			"mkdir -p .kafkasim/bin && cp bin/kafkasim .kafkasim/bin/",
 		},
 		{`^make build$`, "bin/kafkasim is there", ""},
+		{`^export PATH="\$PWD/bin:`, "the test's kafkasim is on the path already", ""},
 		{`^make run +#`, "docs/guide.md runs its scenario", ""},
 		{
 			`^bin/kafkasim bounds docs/examples/cluster.yaml --faults 2 --write`,
@@ -133,7 +134,6 @@ func commandStubs() []commandStub {
 			"TestRealYourCluster does that to a cluster, which wrote this",
 			"cp docs/your-cluster/mine.yaml mine.yaml",
 		},
-		{`^bin/kafkasim (init --from path/to/repository|run) my-cluster.yaml$`, "init_day.txtar does it", ""},
 		{`^bin/kafkasim init --from-cluster .* --prometheus `, "TestInitFromPrometheus does it", ""},
 		{
 			`^go install -C kafkasim ./cmd/kafkasim$`,
@@ -162,7 +162,11 @@ func commandStubs() []commandStub {
 		{`^kafka-producer-perf-test.sh `, "it needs a cluster", ""},
 		{`^promtool `, "it needs Prometheus", ""},
 		{`^curl .* http://prometheus:9090/`, "it needs a cluster's Prometheus", ""},
-		{`^bin/kafkasim verify ([a-z-]+$|--suite [a-z]+ --seed |docs/examples/\S+ --keep )`, "it runs real Kafka", ""},
+		{
+			`^(bin/)?kafkasim verify ([a-z-]+$|--suite [a-z]+ --seed |docs/examples/\S+ --keep )`,
+			"it runs real Kafka",
+			"",
+		},
 	}
 }
 
@@ -175,7 +179,8 @@ func (p docPage) runCommandsAndCheckOutput(t *testing.T, update bool) []string {
 	addProblem := func(line int, format string, args ...any) {
 		problems = append(problems, fmt.Sprintf("%s:%d: ", p.name, line)+fmt.Sprintf(format, args...))
 	}
-	installed := strings.Contains(p.text, "[installed](install.md)") || p.name == "docs/install.md"
+	installed := strings.Contains(p.text, "[installed](install.md)") || p.name == "docs/install.md" ||
+		strings.Contains(p.text, `export PATH="$PWD/bin:$PATH"`)
 	var all []*docCommand
 	last := make([]*docCommand, len(p.codeBlocks)) // for each code block, the last command in or before it
 	for i, b := range p.codeBlocks {

@@ -3,7 +3,12 @@
 scenario: cluster
 duration: 24 h
 runs: 6
-cluster: {brokers: 6, controllers: 3, zones: [a, b, c], hardware: m7g.xlarge, config: {min.insync.replicas: 2}}
+cluster:
+  brokers: 6
+  controllers: 3
+  zones: [a, b, c]
+  hardware: m7g.xlarge
+  config: {min.insync.replicas: 2}
 topics:
   - {name: payments, partitions: 24, replication_factor: 3}
   - name: clicks # prefers availability: any replica may become the leader
