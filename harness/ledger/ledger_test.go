@@ -279,7 +279,7 @@ func TestRebalancePauseThatOutlastsTheRunCountsIfRecordsWait(t *testing.T) {
 		want := s.observations.RunEndTime.Sub(runStartTime()).Seconds() - 2
 		if isRead {
 			m.consume(millis(200), 0, 0, 1, id)
-			want = math.NaN()
+			want = 0
 		}
 		m.addEntry(millis(2000), journal.Entry{Kind: journal.PartitionRevoked, Partition: 0, GroupGeneration: 1})
 		p.shutDown()

@@ -16,10 +16,10 @@ func DescribeCount(metric string) (noun, outcome string) {
 	name, _ := SplitMetricName(metric)
 	words := map[string][2]string{
 		metricname.RecordsLostAcked:          {acked, "lost"},
-		metricname.RecordsTruncated:          {acked, "truncated"},
+		metricname.RecordsTruncated:          {acked, "removed from the log"},
 		metricname.LossBoundAcked:            {acked, "at risk"},
-		metricname.RecordsLostBuffer:         {records, "dropped by full producer buffers"},
-		metricname.RecordsLostExpired:        {records, "lost to producer timeouts or errors"},
+		metricname.RecordsLostBuffer:         {"failed sends from full buffers", ""},
+		metricname.RecordsLostExpired:        {"failed sends from timeouts or errors", ""},
 		metricname.RecordsLostUnconfirmed:    {records, "lost with acks=0"},
 		metricname.RecordsLostClientCrash:    {records, "lost in producer crashes"},
 		metricname.RecordsLostRetention:      {records, "deleted before they are read"},

@@ -158,7 +158,7 @@ func (c *Counts) addRecordAndRebalanceCounts(l *metricValueList) {
 		l.addOptionalValue(metricname.ProduceRate, label, float64(sum.ackedOfSynchronous)/c.LoadPhaseDuration.Seconds(),
 			sum.hasSynchronous && c.LoadPhaseDuration > 0)
 		if label == "" {
-			l.addRebalanceMetrics("", c.Groups)
+			c.addRebalanceMetrics(l, "", 0, len(c.Groups))
 		}
 	})
 }
@@ -182,19 +182,31 @@ func (l *metricValueList) addRecordCounts(label string, r *RecordCounts) {
 		float64(r.Generated-r.LostToFullBuffer-r.LostExpired-r.WrittenButReportedFailed), float64(r.Generated))
 }
 
-// addRebalanceMetrics adds the total number of rebalances and the longest rebalance pause of the given
-// groups.
-func (l *metricValueList) addRebalanceMetrics(label string, groups []Group) {
-	count := int64(0)
-	pause := time.Duration(0)
-	paused := false
-	for g := range groups {
-		count += groups[g].Rebalances
-		pause = max(pause, groups[g].LongestRebalancePause)
-		paused = paused || groups[g].HasRebalancePause
+// addRebalanceMetrics adds the total number of rebalances and the longest rebalance pause of the groups in the range
+// [from, to). Without a pause, that is 0 unless a group reads none of its records, as one that never starts.
+// A share group has no such figure, because its partitions have no owner.
+func (c *Counts) addRebalanceMetrics(l *metricValueList, label string, from, to int) {
+	hasDeliveries := func(t TopicConsumption) bool { return t.DeliveryLatency.Count() > 0 }
+	var count int64
+	var pause time.Duration
+	var hasPause, hasReader, hasStuckGroup bool
+	for i := from; i < to; i++ {
+		g := &c.Groups[i]
+		count += g.Rebalances
+		pause = max(pause, g.LongestRebalancePause)
+		hasPause = hasPause || g.HasRebalancePause
+
+		switch {
+		case c.Spec.Groups[i].IsShareGroup():
+		case slices.ContainsFunc(g.ConsumptionByTopic, hasDeliveries):
+			hasReader = true
+		case g.LagRecords.Max() > 0:
+			hasStuckGroup = true
+		}
 	}
+
 	l.addCount(metricname.Rebalances, label, count)
-	l.addOptionalValue(metricname.RebalancePause, label, pause.Seconds(), paused)
+	l.addOptionalValue(metricname.RebalancePause, label, pause.Seconds(), hasPause || (hasReader && !hasStuckGroup))
 }
 
 // addLatencyAndPartitionMetrics adds the latency, consumption, stall, fencing and election metrics,
@@ -357,7 +369,7 @@ func (c *Counts) addGroupMetrics(l *metricValueList) {
 	for i := range c.Groups {
 		g := &c.Groups[i]
 		label := metricname.OfGroup(c.Spec.Groups[i].Name)
-		l.addRebalanceMetrics(label, c.Groups[i:i+1])
+		c.addRebalanceMetrics(l, label, i, i+1)
 		l.addConsumptionMetrics(label, g.ConsumptionByTopic)
 		l.addDistribution(metricname.LagRecords, label, g.LagRecords)
 		l.addDistribution(metricname.LagTime, label, g.LagTime)

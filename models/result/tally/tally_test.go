@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/lists"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -131,6 +132,37 @@ func TestOverallMetricsAggregatePerLabelMetrics(t *testing.T) {
 		"loss.bound.acked", "rebalance.pause{group=h}", "lag.drain", "broker.utilization", "leader.failover{topic=b}",
 	} {
 		if o, found := seen[name]; !found || o.Observed {
+			t.Errorf("%s: %+v", name, o)
+		}
+	}
+}
+
+func TestRebalancePauseIsZeroOnlyIfGroupsHaveReadWithoutOne(t *testing.T) {
+	t.Parallel()
+	reader := tally.Group{ConsumptionByTopic: []tally.TopicConsumption{{DeliveryLatency: newSketch(1)}}}
+	idle := tally.Group{ConsumptionByTopic: []tally.TopicConsumption{{}}}
+	stuck := tally.Group{ConsumptionByTopic: idle.ConsumptionByTopic, LagRecords: newSketch(5)}
+	for name, c := range map[string]struct {
+		groups   []tally.Group
+		protocol scenario.Protocol
+		isZero   bool
+	}{
+		"a group reads":          {groups: []tally.Group{reader}, isZero: true},
+		"another has no records": {groups: []tally.Group{reader, idle}, isZero: true},
+		"another never starts":   {groups: []tally.Group{reader, stuck}},
+		"a share group reads":    {groups: []tally.Group{reader}, protocol: scenario.ShareProtocol},
+		"there is no group":      {},
+	} {
+		spec := &scenario.Spec{Clusters: make([]scenario.Cluster, 1), Topics: []scenario.Topic{{Name: "t"}}}
+		for range c.groups {
+			spec.Groups = append(spec.Groups, scenario.Group{Name: "g", Topics: []int{0}, Protocol: c.protocol})
+		}
+
+		counts := tally.Counts{Spec: spec, Topics: make([]tally.Topic, 1), Groups: c.groups}
+		o, found := lists.Find(counts.MetricObservations(), func(o result.Observation) bool {
+			return o.Name == "rebalance.pause"
+		})
+		if !found || o.Observed != c.isZero || o.Value != 0 {
 			t.Errorf("%s: %+v", name, o)
 		}
 	}
