@@ -1,10 +1,12 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
 	"path/filepath"
+	"slices"
 	"strconv"
 
 	"github.com/spf13/cobra"
@@ -40,7 +42,9 @@ type compareOptions struct {
 	// percentage by which a metric may worsen before --fail-on-regression fails; "" if not set
 	regressionThreshold  string
 	shouldCompareTenants bool
-	measuredDayOptions   measuredDayOptions
+	measurementFiles     []string // --with
+	startTime            string   // time of day at which the simulated run begins (--starts), such as "14:30"
+	report               reportFlag
 }
 
 // compareHelp is the description that `kafkasim help compare` prints.
@@ -83,17 +87,21 @@ func (s *session) compareCommand() *cobra.Command {
 			if cmd.Flags().Changed("runs") && o.runCount < 1 {
 				return usageErrorf("--runs %d is out of range; use 1 or more", o.runCount)
 			}
-			if cmd.Flags().Changed("tune") {
-				return s.tuneGroup(cmd.Context(), args, &o)
-			}
-			return s.runComparison(cmd.Context(), args, &o)
+			return s.runComparison(cmd, args, &o)
 		},
 	}
 	addOverrideFlag(cmd, &o.overrides)
 	traffic.addFlags(cmd)
 	s.addAlertsFlag(cmd)
-	o.measuredDayOptions.addFlags(cmd)
 	flags := cmd.Flags()
+	flags.StringArrayVar(&o.measurementFiles, "with", nil,
+		"compare A with production metrics in `FILE`: a CSV file with time, incoming records/s, lag and "+
+			"consumer count, or a Prometheus export; use a prefix such as lag=FILE if the file does not name its "+
+			"metric; replaces B; repeatable")
+	flags.StringVar(&o.startTime, "starts",
+		"", "with --with, start the simulated run at `HH:MM` if its traffic has no start time; "+
+			"may include a date or a UTC offset, as in 14:30+02:00")
+	flags.StringVar(&o.report.path, "report", "", "write the comparison as an HTML page with charts to `FILE`")
 	flags.StringArrayVar(&o.varyFlagValues, "vary", nil,
 		"run A with each value in `PATH=V1,V2`; repeat to try all combinations; replaces B")
 	flags.StringArrayVar(&o.optionFlagValues, "option", nil,
@@ -123,35 +131,66 @@ func (s *session) compareCommand() *cobra.Command {
 }
 
 // runComparison runs the kind of comparison that the arguments and flags select.
-func (s *session) runComparison(ctx context.Context, args []string, o *compareOptions) error {
-	if o.shouldCompareTenants {
-		return s.compareTenants(ctx, args, o)
+func (s *session) runComparison(cmd *cobra.Command, args []string, o *compareOptions) error {
+	isUsed := func(flag string) bool {
+		return cmd.Flags().Changed(flag) && (flag != "tenants" || o.shouldCompareTenants)
 	}
-	if len(o.varyFlagValues)+len(o.optionFlagValues) > 0 {
-		return s.compareScenarioVariants(ctx, args, o)
-	}
-	if len(args) > 2 {
-		return s.compareFiles(ctx, args, o)
-	}
-	// With one scenario and --set-a or --set-b, compare the scenario with a modified copy of itself.
-	if len(args) == 1 && len(o.measuredDayOptions.measurementFiles) == 0 &&
-		len(o.overridesA)+len(o.overridesB) > 0 {
-		args = append(args, args[0])
-	}
-	if err := o.measuredDayOptions.validate(args, o); err != nil {
+	form, _ := lists.Find(comparisonForms, isUsed)
+	err := cmp.Or(checkComparisonForm(form, args, isUsed), o.validateSimulationFlags(), o.yearsToSimulate.validate())
+	if err != nil {
 		return err
 	}
-	if len(o.measuredDayOptions.measurementFiles) > 0 {
+
+	switch ctx := cmd.Context(); {
+	case form == "tune":
+		return s.tuneGroup(ctx, args[0], o)
+	case form == "tenants":
+		return s.compareTenants(ctx, args[0], o)
+	case form == "option" || form == "vary":
+		return s.compareScenarioVariants(ctx, args[0], "--"+form, o)
+	case form == "with":
 		return s.compareWithMeasuredDay(ctx, args[0], o)
+	case len(args) > 2:
+		return s.compareFiles(ctx, args, o)
+	case len(args) == 2:
+		return s.compareResults(ctx, args, o)
+	case len(o.overridesA)+len(o.overridesB) > 0: // The scenario is compared with a modified copy of itself.
+		return s.compareResults(ctx, []string{args[0], args[0]}, o)
 	}
-	return s.compareResults(ctx, args, o)
+	return usageErrorf("missing argument; usage: kafkasim compare A B, " +
+		"or kafkasim compare A with --option, --vary, --tune or --with")
 }
 
-// validate checks the flags and returns the --fail-on-regression threshold in percent.
-func (o *compareOptions) validate() (percent float64, err error) {
-	if err := o.validateSimulationFlags(); err != nil {
-		return 0, err
+// comparisonForms lists the flags that replace B.
+var comparisonForms = []string{"tune", "tenants", "option", "vary", "with"}
+
+// checkComparisonForm returns a usage error for an argument or flag that one of comparisonForms does not support. form
+// is "" for a comparison of files.
+func checkComparisonForm(form string, args []string, isUsed func(flag string) bool) error {
+	subject := "--" + form
+	switch {
+	case isUsed("starts") && !isUsed("with"):
+		return usageErrorf("--starts requires --with FILE")
+	case form != "" && len(args) > 1:
+		return usageErrorf("unexpected argument %s; %s takes only one scenario", args[1], subject)
+	case form == "" && len(args) <= 2:
+		return nil
+	case form == "":
+		subject = "a comparison of more than two files"
 	}
+
+	pairFlags := []string{"metric", "fail-on-regression", "set-a", "set-b"}
+	ownLimits := map[string][]string{"tenants": {"years"}, "with": {"json"}}
+	for _, flag := range slices.Concat(comparisonForms, pairFlags, ownLimits[form]) {
+		if flag != form && isUsed(flag) {
+			return usageErrorf("%s cannot be combined with --%s", subject, flag)
+		}
+	}
+	return nil
+}
+
+// validatePairFlags returns the --fail-on-regression threshold in percent.
+func (o *compareOptions) validatePairFlags() (percent float64, err error) {
 	switch {
 	case !(o.significanceLevel > 0 && o.significanceLevel < 1):
 		return 0, usageErrorf("--alpha %v is out of range; use a value between 0 and 1, such as 0.05",
@@ -170,7 +209,7 @@ func (o *compareOptions) validate() (percent float64, err error) {
 // compareResults reads the two inputs of `kafkasim compare` and simulates each input that is a
 // scenario. It then compares the results and writes the comparison to every requested output.
 func (s *session) compareResults(ctx context.Context, names []string, o *compareOptions) error {
-	percent, err := o.validate()
+	percent, err := o.validatePairFlags()
 	if err != nil {
 		return err
 	}
@@ -208,17 +247,18 @@ func (s *session) compareResults(ctx context.Context, names []string, o *compare
 		pair[i].Overrides = sides[i].Overrides[min(len(o.overrides), len(sides[i].Overrides)):]
 	}
 	t := options.NewTable(options.Input{Options: pair})
-	page := comparepage.PairReport(t, c)
 	writeJSON := func(w io.Writer) error {
 		return compare.WriteJSON(w, "comparison", struct {
 			*compare.Comparison
 
+			Warnings    []string         `json:"warnings"`
+			Doubts      []string         `json:"doubts,omitempty"`
 			Columns     []options.Column `json:"columns"`
 			Options     []options.Row    `json:"options"`
 			Recommended *int             `json:"recommended"`
-		}{c, t.Columns, t.Rows, t.Recommended})
+		}{c, append(slices.Clip(t.Warnings), c.Warnings...), t.ScenarioWarnings, t.Columns, t.Rows, t.Recommended})
 	}
-	if err := o.writeOutputs(s, page, page.WriteHTML, writeJSON); err != nil {
+	if err := o.writeOutputs(s, comparepage.PairReport(t, c), writeJSON); err != nil {
 		return err
 	}
 	return silentExitError(c.ExitCode())
@@ -226,9 +266,6 @@ func (s *session) compareResults(ctx context.Context, names []string, o *compare
 
 // compareFiles compares three or more scenarios or results, of which the first is today's.
 func (s *session) compareFiles(ctx context.Context, names []string, o *compareOptions) error {
-	if err := o.rejectPairFlags("a comparison of more than two files"); err != nil {
-		return err
-	}
 	sides, err := s.readAndStudySides(ctx, names, o)
 	if err != nil {
 		return err
@@ -243,19 +280,16 @@ func (s *session) compareFiles(ctx context.Context, names []string, o *compareOp
 	}
 
 	t := options.NewTable(options.Input{Options: all})
-	page := comparepage.Report(t)
-	return o.writeOutputs(s, page, page.WriteHTML, t.WriteJSON)
+	return o.writeOutputs(s, comparepage.Report(t), t.WriteJSON)
 }
 
 func (o *compareOptions) createOutputs(s *session) error {
-	return s.reserveOutputs(o.formatPaths, o.measuredDayOptions.report)
+	return s.reserveOutputs(o.formatPaths, o.report)
 }
 
-func (o *compareOptions) writeOutputs(
-	s *session, page *render.Document, writeHTML, writeJSON func(io.Writer) error,
-) error {
+func (o *compareOptions) writeOutputs(s *session, page *render.Document, writeJSON func(io.Writer) error) error {
 	writers := formatWriters{writeJSON: writeJSON, writeMarkdown: page.WriteMarkdown, writeTable: page.WriteTerminal}
-	return errors.Join(o.measuredDayOptions.report.write(s, o.quiet, writeHTML), s.writeFormats(o.formatPaths, writers))
+	return errors.Join(o.report.write(s, o.quiet, page.WriteHTML), s.writeFormats(o.formatPaths, writers))
 }
 
 // checkModelSupport returns an error if the given model cannot simulate one of the specs, or if an analysis that

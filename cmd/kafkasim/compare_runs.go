@@ -53,7 +53,7 @@ func (s *session) studySides(ctx context.Context, sides []comparisonInput, o *co
 		side := simulated[i]
 		side.Files = side.spec.Files
 		side.Set = judged[i].Set
-		if isPair && o.measuredDayOptions.report.path != "" {
+		if isPair && o.report.path != "" {
 			side.Set, err = s.explain(ctx, judged[i], o.quiet)
 		}
 	}

@@ -13,16 +13,18 @@ import (
 	"github.com/kafkasim/kafkasim/internal/plan"
 	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 // compareTenants simulates a scenario without its quotas, with its quotas, and with each tenant on
 // a dedicated cluster, and writes the comparison.
-func (s *session) compareTenants(ctx context.Context, names []string, o *compareOptions) error {
-	base, spec, err := s.readMultiTenantScenario(names, o)
+func (s *session) compareTenants(ctx context.Context, name string, o *compareOptions) error {
+	base, spec, err := s.readUnchangedScenario(name, "--tenants", o)
 	if err != nil {
 		return err
+	}
+	if len(spec.Clusters) != 1 || len(spec.Services) > 0 {
+		return usageErrorf("--tenants requires a scenario with exactly one cluster and no services")
 	}
 	all := spec.Tenants()
 	if n := len(all); n < 2 || n > vary.MaxVariants {
@@ -30,18 +32,14 @@ func (s *session) compareTenants(ctx context.Context, names []string, o *compare
 			"a tenant is a set of topics with all their producers and consumers", spec.Name, n, vary.MaxVariants)
 	}
 	// Choose one model for all cluster layouts, because only the batch model simulates queueing at brokers.
-	model, err := models.ChooseModel(spec, o.modelName)
-	if err != nil {
-		return &exitError{exitInvalidInput, err}
-	}
 	o.isModelAutomatic = o.modelName == modelname.Auto
-	o.modelName = model
-	if model == modelname.Yearly {
+	o.modelName, _ = models.ChooseModel(spec, o.modelName) // Reading the scenario has reported any error.
+	if o.modelName == modelname.Yearly {
 		return usageErrorf("--tenants does not support a yearly estimate; " +
 			"shorten the scenario's duration to minutes or days")
 	}
 	runs, notes := plan.TenantLayouts(base.planSource(), spec, all)
-	if model == modelname.Flow {
+	if o.modelName == modelname.Flow {
 		notes = append(notes, "Queueing at an overloaded broker is counted only in a short run with little traffic.")
 	}
 	if err := o.createOutputs(s); err != nil {
@@ -75,7 +73,7 @@ func (s *session) compareTenants(ctx context.Context, names []string, o *compare
 			Layouts tenants.Layouts `json:"ways"`
 		}{t, tenants.NewLayouts(all, runs)})
 	}
-	return o.writeOutputs(s, page, page.WriteHTML, writeJSON)
+	return o.writeOutputs(s, page, writeJSON)
 }
 
 // layoutOptions returns an option for each layout. The dedicated clusters together are one option.
@@ -92,34 +90,4 @@ func layoutOptions(runs []tenants.ClusterRun) (all []options.Option) {
 		}
 	}
 	return all
-}
-
-// readMultiTenantScenario validates the flags for --tenants and reads the scenario, which must have
-// one cluster and no services.
-func (s *session) readMultiTenantScenario(names []string, o *compareOptions) (scenarioText, *scenario.Spec, error) {
-	switch {
-	case len(names) > 1:
-		return scenarioText{}, nil, usageErrorf("unexpected argument %s; --tenants takes only one scenario", names[1])
-	case len(o.varyFlagValues)+len(o.optionFlagValues)+len(o.measuredDayOptions.measurementFiles)+len(o.metricGlobs)+
-		len(o.overridesA)+len(o.overridesB) > 0 || o.regressionThreshold != "" || o.measuredDayOptions.startTime != "" ||
-		o.yearsToSimulate != 0:
-		return scenarioText{}, nil, usageErrorf("--tenants cannot be combined with --vary, --option, --with, " +
-			"--starts, --years, --metric, --fail-on-regression, --set-a or --set-b")
-	}
-	if err := o.validateSimulationFlags(); err != nil {
-		return scenarioText{}, nil, err
-	}
-	texts, err := s.readScenarioTexts(names, o.commonOverrides())
-	if err != nil {
-		return scenarioText{}, nil, err
-	}
-	specs, err := s.parseScenarios(texts, scenarioText.parse)
-	switch {
-	case err != nil:
-		return scenarioText{}, nil, err
-	case len(specs[0].Clusters) != 1 || len(specs[0].Services) > 0:
-		return scenarioText{}, nil, usageErrorf("--tenants requires a scenario with exactly one cluster and no " +
-			"services")
-	}
-	return texts[0], specs[0], nil
 }

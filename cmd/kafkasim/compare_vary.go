@@ -21,75 +21,53 @@ import (
 // maxProgressLabelLen is the maximum length in bytes of a variant's label in a progress line.
 const maxProgressLabelLen = 50
 
-// rejectPairFlags returns a usage error if a flag needs exactly one or two inputs. form names the comparison.
-func (o *compareOptions) rejectPairFlags(form string) error {
+// readBaseScenario reads the scenario that a flag changes, with the overrides that all options share.
+func (s *session) readBaseScenario(name, flag string, o *compareOptions) (scenarioText, error) {
+	input, err := s.readComparisonInput(name)
 	switch {
-	case len(o.measuredDayOptions.measurementFiles) > 0 || o.measuredDayOptions.startTime != "":
-		return usageErrorf("%s cannot be combined with --with or --starts", form)
-	case o.regressionThreshold != "" || len(o.metricGlobs)+len(o.overridesA)+len(o.overridesB) > 0:
-		return usageErrorf("%s cannot be combined with --metric, --fail-on-regression, --set-a or --set-b", form)
+	case err != nil:
+	case input.Set != nil:
+		err = usageErrorf("%s cannot change the saved result %s; pass its scenario instead", flag, name)
+	default:
+		input.text.overrides, err = parseOverrides(o.commonOverrides())
 	}
-	return o.validateSimulationFlags()
+	return input.text, err
 }
 
-// readVariantFlags returns the variants of --vary or --option, and the name of that flag. Only --vary has keys.
-func (o *compareOptions) readVariantFlags(names []string) (flag string, keys []string, all []vary.Variant, err error) {
-	flag = "--vary"
-	if len(o.optionFlagValues) > 0 {
-		flag = "--option"
-		all, err = vary.ParseOptions(o.optionFlagValues)
-	} else {
-		keys, all, err = vary.Expand(o.varyFlagValues)
+// readUnchangedScenario is like readBaseScenario, but also parses the scenario.
+func (s *session) readUnchangedScenario(name, flag string, o *compareOptions) (scenarioText, *scenario.Spec, error) {
+	today := make([]vary.Variant, 1)
+	base, err := s.readBaseScenario(name, flag, o)
+	if err == nil {
+		err = s.parseScenarioVariants(base, today, o)
 	}
-
-	switch {
-	case len(names) > 1:
-		err = usageErrorf("unexpected argument %s; %s takes only one scenario", names[1], flag)
-	case len(o.optionFlagValues) > 0 && len(o.varyFlagValues) > 0:
-		err = usageErrorf("--option cannot be combined with --vary; write each value as an --option")
-	case err != nil:
-		err = usageError(err)
-	default:
-		err = o.rejectPairFlags(flag)
-	}
-	return flag, keys, all, err
+	return base, today[0].Spec, err
 }
 
 // compareScenarioVariants compares the variants of --vary or --option.
-func (s *session) compareScenarioVariants(ctx context.Context, names []string, o *compareOptions) error {
-	flag, keys, variants, err := o.readVariantFlags(names)
+func (s *session) compareScenarioVariants(ctx context.Context, name, flag string, o *compareOptions) error {
+	var keys []string
+	variants, err := vary.ParseOptions(o.optionFlagValues)
+	if len(o.varyFlagValues) > 0 {
+		keys, variants, err = vary.Expand(o.varyFlagValues)
+	}
+	if err != nil {
+		return usageError(err)
+	}
+
+	base, err := s.readBaseScenario(name, flag, o)
 	if err != nil {
 		return err
 	}
-	input, err := s.readComparisonInput(names[0])
-	switch {
-	case err != nil:
-		return err
-	case input.Set != nil:
-		return usageErrorf("%s cannot change the saved result %s; pass its scenario instead", flag, names[0])
-	}
-
-	in := options.Input{Keys: keys}
-	base := input.text
-	if base.overrides, err = parseOverrides(o.commonOverrides()); err != nil {
-		return err
-	}
-	if today, problems := base.parse(); len(problems) == 0 { // Otherwise parsing the variants reports them.
-		in.Notes = vary.AddAutoscalerSwitches(today, variants)
-		in.Today = today
-		if err := o.yearsToSimulate.applyToSpec(&in.Today); err != nil {
-			return err
-		}
-	}
-	if err := s.parseScenarioVariants(base, o.commonOverrides(), variants, o); err != nil {
+	if err := s.parseScenarioVariants(base, variants, o); err != nil {
 		return err
 	}
 	if err := o.createOutputs(s); err != nil {
 		return err
 	}
 
-	in.Options = nameVariants(keys, variants)
-	in.Notes = append(vary.Legend(variants), in.Notes...)
+	in := options.Input{Keys: keys, Options: nameVariants(keys, variants), Notes: vary.Legend(variants)}
+	in.Today, _ = o.parseVariant(base, nil)                  // It may be valid only with the values of --vary.
 	for i := 1; len(keys) == 0 && i < len(in.Options); i++ { // The name of an --option does not show what it changes.
 		in.Notes = append(in.Notes, in.Options[i].Name+": "+strings.Join(in.Options[i].Overrides, ", ")+".")
 	}
@@ -131,7 +109,8 @@ func (s *session) judgeAndCompare(
 	ctx context.Context, in options.Input, variants []vary.Variant, o *compareOptions,
 ) error {
 	var interrupted error
-	judged, err := s.judgeVariants(ctx, variants, study.Options{WorstCaseUse: study.ForObjectiveValues}, o)
+	studyOptions := study.Options{WorstCaseUse: study.ForObjectiveValues}
+	judged, err := s.judgeVariants(ctx, variants, studyOptions, o)
 	if err != nil {
 		if ctx.Err() == nil || len(judged) < 2 {
 			return err
@@ -144,11 +123,17 @@ func (s *session) judgeAndCompare(
 		in.Options[i].Set = r.Set
 	}
 	t := options.NewTable(in)
-	t.SkippedCount = len(variants) - len(judged)
+	if t.MayKeepUnlistedToday() && interrupted == nil {
+		judged, err := s.judgeVariants(ctx, []vary.Variant{{Label: vary.Today, Spec: in.Today}}, studyOptions, o)
+		if err != nil {
+			return err
+		}
+		t.SetUnlistedToday(judged[0].Set)
+	}
 
+	t.SkippedCount = len(variants) - len(in.Options)
 	s.files.setResultPartial(interrupted != nil)
-	page := comparepage.Report(t)
-	return errors.Join(o.writeOutputs(s, page, page.WriteHTML, t.WriteJSON), interrupted)
+	return errors.Join(o.writeOutputs(s, comparepage.Report(t), t.WriteJSON), interrupted)
 }
 
 // commonOverrides returns the PATH=VALUE overrides that result from --set, --seed and --runs.
@@ -163,40 +148,42 @@ func (o *compareOptions) commonOverrides() []string {
 	return overrides
 }
 
-// parseScenarioVariants parses the scenario once for each variant. A problem
-// that all variants have is printed once. Other problems are printed with the values that cause
-// them.
-func (s *session) parseScenarioVariants(
-	base scenarioText,
-	commonOverrides []string,
-	variants []vary.Variant,
-	o *compareOptions,
-) error {
-	messages := make([]string, len(variants))
-	anyInvalid := false
-	for i := range variants {
-		changes, err := parseOverrides(slices.Concat(commonOverrides, vary.WithSwitchesLast(variants[i].Overrides)))
-		if err != nil {
-			return err
-		}
-		base.overrides = changes
-		spec, problems := base.parse()
-		messages[i] = parse.RenderProblems(base.written(), problems)
-		if len(problems) == 0 {
-			err := o.yearsToSimulate.applyToSpec(&spec)
-			if err == nil {
-				err = checkModelSupport([]*scenario.Spec{spec}, o.modelName)
-			}
-			if err != nil {
-				messages[i] = err.Error() + "\n"
-			}
-		}
-		variants[i].Spec = spec
-		anyInvalid = anyInvalid || messages[i] != ""
+// parseVariant returns the scenario with further overrides, or else its problems as text.
+func (o *compareOptions) parseVariant(base scenarioText, overrides []string) (*scenario.Spec, string) {
+	own, err := parse.OverrideFlags(vary.WithSwitchesLast(overrides))
+	if err != nil {
+		return nil, err.Error() + "\n"
 	}
-	if !anyInvalid {
+
+	base.overrides = slices.Concat(base.overrides, own)
+	spec, problems := base.parse()
+	for i, p := range problems { // The user did not write these overrides with --set.
+		if x, found := lists.Find(own, func(x scenario.Override) bool { return p.File == "--set "+x.Path }); found {
+			problems[i].File = x.Path
+		}
+	}
+	if len(problems) > 0 {
+		return nil, parse.RenderProblems(base.written(), problems)
+	}
+
+	err = o.yearsToSimulate.applyToSpec(&spec)
+	if err = cmp.Or(err, checkModelSupport([]*scenario.Spec{spec}, o.modelName)); err != nil {
+		return nil, err.Error() + "\n"
+	}
+	return spec, ""
+}
+
+// parseScenarioVariants parses the scenario once for each variant. A problem that all variants have is printed once.
+// Other problems are printed with the values that cause them.
+func (s *session) parseScenarioVariants(base scenarioText, variants []vary.Variant, o *compareOptions) error {
+	messages := make([]string, len(variants))
+	for i := range variants {
+		variants[i].Spec, messages[i] = o.parseVariant(base, variants[i].Overrides)
+	}
+	if cmp.Or(messages...) == "" {
 		return nil
 	}
+
 	if len(slices.Compact(slices.Clone(messages))) == 1 {
 		s.logProblems(messages[0])
 		return silentExitError(exitInvalidInput)

@@ -20,10 +20,17 @@ func (y *yearsFlag) addFlags(cmd *cobra.Command) {
 	)
 }
 
-// applyToSpec replaces a spec with one that lasts y years, unless y is 0.
-func (y yearsFlag) applyToSpec(spec **scenario.Spec) error {
+func (y yearsFlag) validate() error {
 	if y < 0 || y > 100 {
 		return usageErrorf("--years %d is out of range; use 1 to 100", int(y))
+	}
+	return nil
+}
+
+// applyToSpec replaces a spec with one that lasts y years, unless y is 0.
+func (y yearsFlag) applyToSpec(spec **scenario.Spec) error {
+	if err := y.validate(); err != nil {
+		return err
 	}
 	if y > 0 {
 		*spec = (*spec).ExtendedToYears(int(y))

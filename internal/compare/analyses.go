@@ -154,6 +154,5 @@ func (p *resultPair) compareExpectedValues(row *rowWithSamples, inA, inB *result
 }
 
 func (o *Options) selects(metric string) bool {
-	return len(o.MetricPatterns) == 0 ||
-		slices.ContainsFunc(o.MetricPatterns, func(pattern string) bool { return MatchesPattern(pattern, metric) })
+	return len(o.MetricPatterns) == 0 || matchesAny(o.MetricPatterns, metric)
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/lists"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -51,7 +52,7 @@ func Compare(a, b Input, o Options) (*Comparison, error) {
 	}
 	c := &Comparison{
 		HardwareGuess:         cmp.Or(a.Set.HardwareGuess, b.Set.HardwareGuess),
-		Guesses:               guessesOfEither(a.Set, b.Set),
+		Guesses:               lists.Distinct(slices.Concat(a.Set.About.Guesses, b.Set.About.Guesses)),
 		Version:               o.KafkasimVersion,
 		A:                     a.toResultDescription(),
 		B:                     b.toResultDescription(),
@@ -60,7 +61,6 @@ func Compare(a, b Input, o Options) (*Comparison, error) {
 		SignificanceLevel:     o.SignificanceLevel,
 		Rows:                  []Row{},
 		GeometricMeans:        []GeometricMean{},
-		Warnings:              []string{},
 		ChangedSettings:       changedSettings(&a, &b),
 	}
 	rows := c.newRows(p, chosen)
@@ -71,25 +71,23 @@ func Compare(a, b Input, o Options) (*Comparison, error) {
 		}
 	}
 	p.adjustForAcksZero(rows)
-	for _, r := range rows {
-		c.Rows = append(c.Rows, r.Row)
-		if r.hasSignificanceTest {
-			c.TestedRowCount++
-		}
-	}
+	c.addRows(rows)
+	c.TestedRowCount = stats.CountFunc(rows, func(r *rowWithSamples) bool { return r.hasSignificanceTest })
 	c.computeGeometricMeans()
 	c.describeMethodology(p)
 	c.RunsNeeded = c.computeRunsNeeded(p, rows)
 	c.addWarnings(p, rows)
 	c.SkippedMetrics = append(c.SkippedMetrics, missing...)
-	for _, r := range furtherRows {
-		c.Rows = append(c.Rows, r.Row)
-	}
+	c.addRows(furtherRows)
 	if o.FailOnRegression {
 		medians := c.addHiddenRegressions(p, rows, o.TolerancePercent)
 		c.checkRegressions(slices.Concat(rows, furtherRows, medians), missing, o.TolerancePercent)
 	}
 	return c, nil
+}
+
+func (c *Comparison) addRows(rows []*rowWithSamples) {
+	c.Rows = append(c.Rows, lists.Map(rows, func(r *rowWithSamples) Row { return r.Row })...)
 }
 
 // newRows returns a row for each statistic of the metrics that can be compared, and lists the others as skipped.
@@ -181,12 +179,13 @@ func HasMatchingMetric(set *result.Set, pattern string) bool {
 // keepMatchingStatistics removes from m each statistic, such as p99, that no pattern selects. A
 // pattern may match either the metric's name or the row title (name plus statistic).
 func (m *selectedMetric) keepMatchingStatistics(patterns []string) {
-	m.statisticNames = slices.DeleteFunc(m.statisticNames, func(statistic string) bool {
-		title := (&Row{Metric: m.name, Statistic: statistic}).Title()
-		return !slices.ContainsFunc(patterns, func(p string) bool {
-			return MatchesPattern(p, m.name) || MatchesPattern(p, title)
-		})
+	m.statisticNames = lists.Filter(m.statisticNames, func(statistic string) bool {
+		return matchesAny(patterns, m.name) || matchesAny(patterns, (&Row{Metric: m.name, Statistic: statistic}).Title())
 	})
+}
+
+func matchesAny(patterns []string, name string) bool {
+	return slices.ContainsFunc(patterns, func(pattern string) bool { return MatchesPattern(pattern, name) })
 }
 
 // isLabeledMetricShownByDefault reports whether a labeled metric, such as produce.stall{topic=a},

@@ -14,7 +14,6 @@ import (
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
-	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -352,22 +351,14 @@ func TestComparisonWarnings(t *testing.T) {
 	messages := golden.NewMessages(t)
 	stall := fakeScenario{stallSeconds: func(r int) float64 { return 10 + normalNoise(1)(r) }}
 	long := func(shift float64) fakeScenario {
-		return fakeScenario{
-			stallSeconds: func(r int) float64 { return 10 + shift + normalNoise(2)(r) },
-			addMetrics: func(r int, run *resulttest.RunBuilder) {
-				if r == 0 {
-					run.WithWarning("the fault named nothing")
-				}
-			},
-		}
+		return fakeScenario{stallSeconds: func(r int) float64 { return 10 + shift + normalNoise(2)(r) }}
 	}
 	for _, c := range []struct {
 		name   string
 		change func(a, b *result.Set)
 		warns  bool
 	}{
-		{"nothing is odd", func(_, b *result.Set) { b.Warnings = nil }, false},
-		{"its own", func(_, _ *result.Set) {}, true},
+		{"nothing is odd", func(_, _ *result.Set) {}, false},
 		{"planes", func(_, b *result.Set) { b.Plane = "flow" }, true},
 		{"versions", func(a, _ *result.Set) { a.Version = "0.0.9" }, true},
 		{"origins", func(a, _ *result.Set) { a.Origin = result.Measured }, true},
@@ -380,13 +371,6 @@ func TestComparisonWarnings(t *testing.T) {
 			m.Mean *= 2
 		}, true},
 		{"partial", func(a, _ *result.Set) { a.Partial = true }, true},
-		{"disturbed", func(_, b *result.Set) {
-			b.Warnings = []diag.Warning{result.DisturbedMeasurementWarning(3, "the disk was full")}
-		}, true},
-		{"disturbed in the same way", func(a, b *result.Set) {
-			b.Warnings = []diag.Warning{result.DisturbedMeasurementWarning(3, "the disk was full")}
-			a.Warnings = append(b.Warnings, result.DisturbedMeasurementWarning(4, "the disk was full"))
-		}, true},
 		{"never", func(_, b *result.Set) {
 			m, _ := b.Metric("produce.stall")
 			for i := range m.Samples[0].Values {
@@ -401,7 +385,7 @@ func TestComparisonWarnings(t *testing.T) {
 		a := buildResultSet(t, 20, 1, stall)
 		b := buildResultSet(t, 20, 1, long(0.1))
 		c.change(a, b)
-		got := mustCompare(t, a, b).Warnings
+		got := append(compare.DescribeDifferentMethods(a, b, "A", "B"), mustCompare(t, a, b).Warnings...)
 		if (len(got) > 0) != c.warns {
 			t.Errorf("%s: got the warnings %q", c.name, got)
 		} else if c.warns {

@@ -33,10 +33,8 @@ type Comparison struct {
 	UnlikeMetrics  []string        `json:"-"` // those of SkippedMetrics for which IsUnlike holds
 	// outcome of --fail-on-regression; nil if the check was not requested
 	RegressionCheck *RegressionCheckResult `json:"gate,omitempty"`
-	Warnings        []string               `json:"warnings"`
-	// warnings about the scenario of either result
-	ScenarioWarnings []string `json:"doubts,omitempty"`
 
+	Warnings        []string        `json:"-"` // about the rows; the table of the options has those about the results
 	ChangedSettings []SettingChange `json:"-"`
 	// runs per side from which a difference can be significant; 0 if there are enough
 	RunsNeeded int `json:"-"`
@@ -158,22 +156,12 @@ const (
 	RegressionCheckFail   RegressionVerdict = "fail"
 )
 
-// Exit codes of `kafkasim compare` (docs/contract.md).
-const (
-	exitOK     = 0
-	exitNoData = 98
-	exitFailed = 99
-)
-
-// ExitCode returns the process exit code for the regression check, or 0 if no check was requested.
+// ExitCode returns the process exit code for the regression check (docs/contract.md), or 0 if none was requested.
 func (c *Comparison) ExitCode() int {
-	switch {
-	case c.RegressionCheck == nil || c.RegressionCheck.Verdict == RegressionCheckPass:
-		return exitOK
-	case c.RegressionCheck.Verdict == RegressionCheckFail:
-		return exitFailed
+	if c.RegressionCheck == nil {
+		return 0
 	}
-	return exitNoData
+	return map[RegressionVerdict]int{RegressionCheckNoData: 98, RegressionCheckFail: 99}[c.RegressionCheck.Verdict]
 }
 
 // WriteJSON writes the output of any form of `kafkasim compare`. noun names it in an error.

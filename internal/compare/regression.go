@@ -9,37 +9,29 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/lists"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // computeGeometricMeans computes the geometric mean of B/A for each category of rows, as benchstat
 // does. It includes the rows for which lower is better and both estimates are positive.
 func (c *Comparison) computeGeometricMeans() {
-	var categories []string
-	byCategory := map[string]*GeometricMean{}
-	logSums := map[string]float64{}
-	for i := range c.Rows {
-		r := &c.Rows[i]
-		if r.BetterDirection != scenario.LessIsBetter.String() || r.DuplicateOf != "" {
-			continue
-		}
-		if byCategory[r.CategoryHeading] == nil {
-			byCategory[r.CategoryHeading] = &GeometricMean{Category: r.CategoryHeading}
-			categories = append(categories, r.CategoryHeading)
-		}
-		byCategory[r.CategoryHeading].TotalRowCount++
-		if relative := float64(r.RelativeChange); !math.IsNaN(relative) {
-			byCategory[r.CategoryHeading].IncludedRowCount++
-			logSums[r.CategoryHeading] += math.Log1p(relative)
+	rows := lists.Filter(c.Rows, func(r Row) bool {
+		return r.BetterDirection == scenario.LessIsBetter.String() && r.DuplicateOf == ""
+	})
+	for _, category := range Categories(rows) {
+		own := lists.Filter(rows, func(r Row) bool { return r.CategoryHeading == category })
+		logs := result.DropNaN(lists.Map(own, func(r Row) float64 { return math.Log1p(float64(r.RelativeChange)) }))
+		if len(logs) > 1 { // A mean of one row would only repeat that row.
+			ratio := result.Figure(math.Exp(stats.Mean(logs)))
+			c.GeometricMeans = append(c.GeometricMeans, GeometricMean{category, ratio, len(logs), len(own)})
 		}
 	}
-	for _, category := range categories {
-		m := byCategory[category]
-		if m.IncludedRowCount < 2 {
-			continue // Skip the category, because a mean of one row would only repeat that row.
-		}
-		m.Ratio = result.Figure(math.Exp(logSums[category] / float64(m.IncludedRowCount)))
-		c.GeometricMeans = append(c.GeometricMeans, *m)
-	}
+}
+
+// Categories returns the distinct headings of some rows, in order of appearance.
+func Categories(rows []Row) []string {
+	return lists.Distinct(lists.Map(rows, func(r Row) string { return r.CategoryHeading }))
 }
 
 // ungatedMetric can be better or worse, but is never a regression. It is a cost that grows with the load

@@ -81,11 +81,6 @@ func categoryHeading(m scenario.Metric) string {
 	return "levels and counts"
 }
 
-// cutNinesSuffix reports whether the metric named base is a ratio expressed in nines (99.9 % is
-// three nines), and returns the name of the underlying ratio metric. Both metrics rank the
-// replications in the same order.
-func cutNinesSuffix(base string) (ratio string, ok bool) { return strings.CutSuffix(base, ".nines") }
-
 // pairedDifferences returns b − a for each pair in which both values were observed. Two equal
 // infinite values have a difference of 0.
 func pairedDifferences(a, b []float64) []float64 {
@@ -136,10 +131,6 @@ func newEstimate(value float64, ci stats.Interval, observed int) Estimate {
 	}
 }
 
-func isConstant(values []float64) bool {
-	return !slices.ContainsFunc(values, func(v float64) bool { return v != values[0] })
-}
-
 // computeDifference sets the absolute and relative difference between the estimates of A and B.
 func (r *rowWithSamples) computeDifference() {
 	a, b := float64(r.EstimateA.Value), float64(r.EstimateB.Value)
@@ -173,7 +164,7 @@ func (r *rowWithSamples) areAAndBIdentical() bool {
 		return equalValues(r.valuesA, r.valuesB)
 	}
 	all := slices.Concat(r.valuesA, r.valuesB)
-	return len(result.DropNaN(all)) == len(all) && isConstant(all)
+	return len(slices.Compact(all)) == 1 && !math.IsNaN(all[0])
 }
 
 // equalValues reports whether a and b are equal element by element, treating two NaNs as equal.

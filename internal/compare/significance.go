@@ -2,10 +2,12 @@ package compare
 
 import (
 	"math"
+	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim/lists"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -34,7 +36,10 @@ func (p *resultPair) assignVerdicts(rows []*rowWithSamples, alpha float64) {
 	}
 	for i, adjusted := range stats.HolmAdjustPValues(pValues) {
 		tested[i].AdjustedPValue = result.Figure(adjusted)
-		tested[i].setVerdict(alpha)
+		tested[i].Verdict = NotSignificant
+		if adjusted <= alpha {
+			tested[i].Verdict = tested[i].directionalVerdict()
+		}
 	}
 	for _, r := range rows { // Copy verdicts in row order, so that a row is final before its duplicates copy it.
 		if original := originals[r]; original != nil {
@@ -69,20 +74,14 @@ func (p *resultPair) adjustForAcksZero(rows []*rowWithSamples) {
 // is none. For a durability in nines, this is the row of the underlying ratio. Otherwise, it is a
 // tested row with identical values.
 func (r *rowWithSamples) findRowWithSameTest(earlier, tested []*rowWithSamples) *rowWithSamples {
-	if ratio, isNines := cutNinesSuffix(r.unlabeledMetricName); isNines {
+	if ratio, isNines := strings.CutSuffix(r.unlabeledMetricName, ".nines"); isNines {
 		_, labels := result.SplitMetricName(r.Metric)
-		for _, other := range earlier {
-			if other.Metric == ratio+labels {
-				return other
-			}
-		}
-	}
-	for _, other := range tested {
-		if r.isDuplicateOf(other) {
+		if other, found := lists.Find(earlier, func(o *rowWithSamples) bool { return o.Metric == ratio+labels }); found {
 			return other
 		}
 	}
-	return nil
+	original, _ := lists.Find(tested, r.isDuplicateOf)
+	return original
 }
 
 // copySignificanceTestResult copies the p-values and verdict from the row that r duplicates. If the difference
@@ -131,15 +130,6 @@ func (r *rowWithSamples) runRankTest() {
 	t := stats.MannWhitney(a, b)
 	r.PValue = result.Figure(t.P)
 	r.rankShiftFromAToB = float64(len(a))*float64(len(b))/2 - t.Statistic
-}
-
-// setVerdict sets the row's verdict from its adjusted p-value at significance level alpha.
-func (r *rowWithSamples) setVerdict(alpha float64) {
-	if float64(r.AdjustedPValue) > alpha {
-		r.Verdict = NotSignificant
-		return
-	}
-	r.Verdict = r.directionalVerdict()
 }
 
 // directionalVerdict classifies a significant difference as Better, Worse or Differs. It returns

@@ -5,11 +5,8 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/stats"
@@ -72,12 +69,10 @@ func DescribeDifferentMethods(a, b *result.Set, nameA, nameB string) (warnings [
 	return warnings
 }
 
-// addWarnings adds the caveats needed to interpret the rows, such as different models, versions,
-// durations or loads, followed by the warnings of each result.
+// addWarnings adds the caveats needed to interpret the rows, such as different loads.
 func (c *Comparison) addWarnings(p *resultPair, rows []*rowWithSamples) {
 	warnf := func(format string, args ...any) { c.Warnings = append(c.Warnings, fmt.Sprintf(format, args...)) }
 	a, b := p.a, p.b
-	c.Warnings = append(c.Warnings, DescribeDifferentMethods(a, b, "A", "B")...)
 	x, y := a.MeanOrZero(metricname.RecordsGenerated), b.MeanOrZero(metricname.RecordsGenerated)
 	onlyOneProduces := (x == 0) != (y == 0)
 	switch {
@@ -110,38 +105,18 @@ func (c *Comparison) addWarnings(p *resultPair, rows []*rowWithSamples) {
 		}
 	}
 	warnOfMissingObservations(p, rows, warnf)
-	isShared := func(w diag.Warning) bool { // Disturbances are listed for each side, even if their texts are equal.
-		return w.Kind != diag.MeasurementDisturbed &&
-			slices.Contains(diag.Texts(a.Warnings), w.Text) && slices.Contains(diag.Texts(b.Warnings), w.Text)
-	}
-	relayResultWarnings(warnf, "A and B",
-		slices.DeleteFunc(a.WarningsWithoutCaveats(), func(w diag.Warning) bool { return !isShared(w) }),
-		a.Replications)
-	relayResultWarnings(warnf, "A", slices.DeleteFunc(a.WarningsWithoutCaveats(), isShared), a.Replications)
-	relayResultWarnings(warnf, "B", slices.DeleteFunc(b.WarningsWithoutCaveats(), isShared), b.Replications)
-	c.ScenarioWarnings = slices.Clone(a.About.Doubts)
-	for _, warning := range b.About.Doubts {
-		if !slices.Contains(c.ScenarioWarnings, warning) {
-			c.ScenarioWarnings = append(c.ScenarioWarnings, warning)
-		}
-	}
 }
 
 // computeRunsNeeded returns the number of replications from which a row can be significant, or 0 if
 // there are enough.
 func (c *Comparison) computeRunsNeeded(p *resultPair, rows []*rowWithSamples) int {
-	if c.TestedRowCount == 0 {
+	canBeSignificant := func(r *rowWithSamples) bool {
+		return r.hasSignificanceTest && r.minAttainablePValue*float64(c.TestedRowCount) <= c.SignificanceLevel
+	}
+	if c.TestedRowCount == 0 || slices.ContainsFunc(rows, canBeSignificant) {
 		return 0
 	}
-	minP := 1.0
-	for _, r := range rows {
-		if r.hasSignificanceTest {
-			minP = min(minP, r.minAttainablePValue)
-		}
-	}
-	if minP*float64(c.TestedRowCount) <= c.SignificanceLevel {
-		return 0
-	}
+
 	runsNeeded := 1
 	for p.minPValueFor(runsNeeded)*float64(c.TestedRowCount) > c.SignificanceLevel {
 		runsNeeded++
@@ -178,38 +153,4 @@ func warnOfMissingObservations(p *resultPair, rows []*rowWithSamples, warnf func
 		warnf("%s had a value in %d of %d runs of A and in %d of %d of B; the other runs are excluded",
 			r.Metric, a, p.a.Replications, b, p.b.Replications)
 	}
-}
-
-// relayResultWarnings passes the first five warnings of one compared result to warnf. It also
-// reports the number of further warnings, and how many measured runs were disturbed by an outside
-// cause.
-func relayResultWarnings(warnf func(string, ...any), side string, warnings []diag.Warning, repetitions int) {
-	const maxShown = 5
-	disturbed := 0
-	otherCount := 0
-	for _, w := range warnings {
-		if w.Kind == diag.MeasurementDisturbed {
-			disturbed++
-			continue
-		}
-		otherCount++
-		if otherCount <= maxShown {
-			warnf("%s: %s", side, strings.TrimSpace(w.Text))
-		}
-	}
-	if otherCount > maxShown {
-		warnf("%s: %s more in its result file", side, format.Count(otherCount-maxShown, "warning"))
-	}
-	if disturbed > 0 {
-		warnf("%s: %s of %d runs were disturbed by an outside cause, but are included",
-			side, format.Number(float64(disturbed)), repetitions)
-	}
-}
-
-// guessesOfEither returns the guessed rates and processing times of two results, each once.
-func guessesOfEither(a, b *result.Set) []scenario.LoadGuess {
-	onlyInB := slices.DeleteFunc(slices.Clone(b.About.Guesses), func(g scenario.LoadGuess) bool {
-		return slices.Contains(a.About.Guesses, g)
-	})
-	return slices.Concat(a.About.Guesses, onlyInB)
 }

@@ -15,18 +15,13 @@ func CapacityOf(spec *scenario.Spec) *planpage.Capacity {
 }
 
 // MoveBetween returns the reassignment from one version of a cluster to another. It is nil if they have as many
-// brokers, or if `plan --cluster` rejects either.
+// brokers and no more replicas, or if `plan --cluster` rejects either.
 func MoveBetween(before, after *scenario.Spec) *planpage.Move {
-	brokers := before.Clusters[0].Brokers
-	if len(brokers) == len(after.Clusters[0].Brokers) {
-		return nil
-	}
-
 	from, to := clusterWithDefaultFlags(before), clusterWithDefaultFlags(after)
 	if from == nil || to == nil {
 		return nil
 	}
-	return from.MoveTo(to, sizing.ProviderCatalogue(ProviderOf(before)).Quotas(brokers[0].Hardware))
+	return from.MoveTo(to, sizing.ProviderCatalogue(ProviderOf(before)).Quotas(before.Clusters[0].Brokers[0].Hardware))
 }
 
 func clusterWithDefaultFlags(spec *scenario.Spec) *planpage.Cluster {

@@ -34,24 +34,36 @@ func (d *Demand) EstimateScaleOut(b *BrokerCapacity, n, more int) ReassignmentEs
 	return d.estimateReassignment(b, n, n, more)
 }
 
-// BytesMovedByResize returns the data that an even spread over another number of brokers moves: the share of the added
-// or removed brokers.
-func (d *Demand) BytesMovedByResize(from, to int) float64 {
-	return float64(d.RetainedBytes) * d.ReplicationFactor * float64(max(from-to, to-from)) / float64(max(from, to))
+// A Resize is a change in the number of brokers, or from another replication factor to that of a Demand.
+type Resize struct {
+	From, To                int // brokers
+	FormerReplicationFactor float64
 }
 
-// EstimateResize estimates the reassignment to more or fewer brokers. When brokers are removed, the others receive
-// their data with the bandwidth that is spare at the end, and the leaders on all brokers send it.
-func (d *Demand) EstimateResize(b *BrokerCapacity, from, to int) ReassignmentEstimate {
-	if to > from {
-		return d.EstimateScaleOut(b, from, to-from)
+// copiesMoved returns how many times the retained data is copied for an even spread. Each broker receives what its new
+// share of the replicas exceeds its former share by.
+func (d *Demand) copiesMoved(r Resize) float64 {
+	before := r.FormerReplicationFactor / float64(r.From)
+	after := d.ReplicationFactor / float64(r.To)
+	kept := min(r.From, r.To)
+	return float64(kept)*max(0, after-before) + float64(r.To-kept)*after
+}
+
+// BytesMovedBy returns the data that a resize copies.
+func (d *Demand) BytesMovedBy(r Resize) float64 { return float64(d.RetainedBytes) * d.copiesMoved(r) }
+
+// EstimateResize estimates the reassignment for a resize. Unless brokers are added, all that remain receive data with
+// the bandwidth that is spare at the end, and the leaders on all brokers send it.
+func (d *Demand) EstimateResize(b *BrokerCapacity, r Resize) ReassignmentEstimate {
+	if r.To > r.From {
+		return d.EstimateScaleOut(b, r.From, r.To-r.From)
 	}
 
-	in, out := d.spareBandwidth(b, to)
-	catchUpRate := min(in, out*float64(from)/float64(to))
-	liveRate := float64(d.PeakIngress) * d.ReplicationFactor * float64(from-to) / float64(from*to)
+	in, out := d.spareBandwidth(b, r.To)
+	catchUpRate := min(in, out*float64(r.From)/float64(r.To))
+	liveRate := float64(d.PeakIngress) * d.copiesMoved(r) / float64(r.To)
 	return ReassignmentEstimate{
-		transferTime(d.BytesMovedByResize(from, to)/float64(to), catchUpRate),
+		transferTime(d.BytesMovedBy(r)/float64(r.To), catchUpRate),
 		unit.ByteRate(catchUpRate + liveRate),
 	}
 }

@@ -116,17 +116,18 @@ func TestComparisonMatchesGoldenFiles(t *testing.T) {
 	if plain != renderComparison(t, c, render.TerminalOptions{Width: 80, ShowAllTables: true}) {
 		t.Error("without its colours the comparison is another")
 	}
+	var markdown bytes.Buffer
+	if err := c.report().WriteMarkdown(&markdown); err != nil {
+		t.Fatal(err)
+	}
+	golden.File(t, "testdata/comparison.md", markdown.String())
+
 	b.Seed = 2
 	b.Plane = "flow"
 	b.Partial = true
 	golden.File(t,
 		"testdata/comparison-unpaired-80.txt", renderComparison(t, mustCompare(t, a, b, compare.Options{}),
 			render.TerminalOptions{Width: 80, ShowAllTables: true}))
-	var markdown bytes.Buffer
-	if err := c.report().WriteMarkdown(&markdown); err != nil {
-		t.Fatal(err)
-	}
-	golden.File(t, "testdata/comparison.md", markdown.String())
 }
 
 // Without --full, small differences are hidden, unless the gate fails because of them.

@@ -5,27 +5,19 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/kafkasim/kafkasim/internal/compare/realday"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 // MeasuredDayReport compares a simulated day with a day that was measured on a real cluster.
 func MeasuredDayReport(d *realday.Comparison) *render.Document {
-	charts := func() []*plot.Figure { // The series that differs most comes first.
-		all := SimulatedVsMeasuredDayFigures(d)
-		worst, _ := d.WorstSeries()
-		i := slices.IndexFunc(all, func(f *plot.Figure) bool {
-			return worst >= 0 && f.Title == d.Series[worst].Title()
-		})
-		if i > 0 {
-			return slices.Concat(all[i:i+1], all[:i], all[i+1:])
-		}
-		return all
-	}
+	charts := func() []*plot.Figure { return measuredDayFigures(d) }
 	doc := &render.Document{
 		Title: d.Scenario + ": simulated vs. measured", Metadata: measuredDayMetadata(d),
 		Verdict: render.VerdictFromText(cmp.Or(d.Summary(), "No measured series can be compared with the simulation."),
@@ -117,10 +109,9 @@ func measuredDayNotes(d *realday.Comparison) []string {
 	return notes
 }
 
-// SimulatedVsMeasuredDayFigures returns one figure for each compared time series. Each figure
-// overlays a day of measurements from a real cluster on the simulated day.
-func SimulatedVsMeasuredDayFigures(d *realday.Comparison) []*plot.Figure {
-	var figures []*plot.Figure
+// measuredDayFigures overlays each measured series on the simulated one. The series that differs most comes first.
+func measuredDayFigures(d *realday.Comparison) (figures []*plot.Figure) {
+	worst, _ := d.WorstSeries()
 	for i := range d.Series {
 		l := &d.Series[i]
 		ch := &plot.TimeChart{
@@ -149,7 +140,9 @@ func SimulatedVsMeasuredDayFigures(d *realday.Comparison) []*plot.Figure {
 			TimeSeries: timeSeriesFromComparison(l, l.MeasuredValues), Label: "measured", Colour: plot.Orange,
 		})
 		name := "day-" + strings.ReplaceAll(l.Quantity.String(), " ", "-")
-		if f := ch.ToFigure(name, l.Title(), d.Scenario+"; simulated and measured"); f != nil {
+		if f := ch.ToFigure(name, l.Title(), d.Scenario+"; simulated and measured"); f != nil && i == worst {
+			figures = slices.Insert(figures, 0, f)
+		} else if f != nil {
 			figures = append(figures, f)
 		}
 	}
@@ -157,9 +150,5 @@ func SimulatedVsMeasuredDayFigures(d *realday.Comparison) []*plot.Figure {
 }
 
 func timeSeriesFromComparison(l *realday.SeriesComparison, values []float64) *plot.TimeSeries {
-	t := &plot.TimeSeries{MeanValues: values}
-	for _, at := range l.SampleTimes {
-		t.TimesSeconds = append(t.TimesSeconds, at.Seconds())
-	}
-	return t
+	return &plot.TimeSeries{TimesSeconds: lists.Map(l.SampleTimes, time.Duration.Seconds), MeanValues: values}
 }

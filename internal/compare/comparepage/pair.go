@@ -17,17 +17,14 @@ import (
 // the outcome of --fail-on-regression.
 func PairReport(t *options.Table, c *compare.Comparison) *render.Document {
 	shown := *t
-	shown.Warnings = c.Warnings
-	shown.Caveats = t.ScenarioWarnings                // The warnings of a Comparison lack them.
+	shown.Warnings = slices.Concat(t.Warnings, c.Warnings)
+	shown.Caveats = t.ScenarioWarnings
 	if c.RunsNeeded > 0 && c.RegressionCheck == nil { // It concerns only the tests, whose section has it.
-		shown.Warnings = lists.Filter(c.Warnings, func(w string) bool { return w != c.TooFewRunsWarning() })
+		shown.Warnings = lists.Filter(shown.Warnings, func(w string) bool { return w != c.TooFewRunsWarning() })
 	}
 
 	verdict := t.Verdict()
-	summary := slices.DeleteFunc(
-		t.Summary(),
-		func(l render.SummaryLine) bool { return l.Label == render.SuggestedFlagLabel },
-	)
+	summary := lists.Filter(t.Summary(), func(l render.SummaryLine) bool { return l.Label != render.SuggestedFlagLabel })
 	if g := c.RegressionCheck; g != nil {
 		shown.Recommended = nil
 		verdict = render.Verdict{

@@ -131,7 +131,9 @@ func optionTable(t *options.Table, rows []int) *render.Table {
 			continue
 		}
 		if !hasObjectives {
-			add("Objectives met", 0, func(row int) (string, render.Style) { return objectivesMetCell(&t.Rows[row]) })
+			add("Objectives met", 0, func(row int) (string, render.Style) {
+				return fmt.Sprintf("%d of %d", t.Rows[row].MetCount(), len(t.Rows[row].Objectives)), render.StyleNormal
+			})
 			hasObjectives = true
 		}
 		add(c.Title+" "+c.Limit, 2, func(row int) (string, render.Style) { return objectiveCell(&c.Cells[row]) })
@@ -153,14 +155,6 @@ func choiceCell(t *options.Table, row int) (string, render.Style) {
 		return "ruled out", render.StyleError
 	}
 	return "possible", render.StyleNormal
-}
-
-func objectivesMetCell(r *options.Row) (string, render.Style) {
-	met := lists.Filter(
-		r.Objectives,
-		func(o options.ObjectiveOutcome) bool { return o.Verdict == result.Pass.String() },
-	)
-	return fmt.Sprintf("%d of %d", len(met), len(r.Objectives)), render.StyleNormal
 }
 
 // objectiveCell marks a miss in words, because colours may be off.

@@ -3,7 +3,6 @@ package comparepage
 import (
 	"fmt"
 	"math"
-	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/compare"
@@ -11,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 // statisticsSection has the method and the outcome of the significance test of each metric of two results.
@@ -24,13 +24,11 @@ func statisticsSection(c *compare.Comparison) render.Section {
 		{Label: "A", Text: render.JoinNonEmpty(comparedResultMetadata(&c.A), ", ")},
 		{Label: "B", Text: render.JoinNonEmpty(comparedResultMetadata(&c.B), ", ")},
 	}, render.PlainParagraph(method)}
-	for _, group := range metricGroupNames(c) {
+	for _, group := range compare.Categories(c.Rows) {
 		blocks = append(blocks, metricGroupComparisonTable(c, group))
 	}
-	blocks = append(
-		blocks,
-		render.NewSection("", render.Bullets(render.StyleFaint, describeOmittedComparisonRows(c)...)),
-	)
+	omitted := render.Bullets(render.StyleFaint, describeOmittedRows(c)...)
+	blocks = append(blocks, render.NewSection("", omitted))
 
 	return render.Section{
 		ID: "metrics", Title: "All metrics", Visibility: render.InFullOutputAndPages, IsCollapsed: true, Blocks: blocks,
@@ -45,18 +43,6 @@ func comparedResultMetadata(s *compare.ResultDescription) []string {
 		parts = append(parts, "partial")
 	}
 	return append(parts, render.ShortSpecHash(s.SpecSHA256), render.PrefixIfAny("kafkasim ", s.Version))
-}
-
-// metricGroupNames returns the distinct names of the metric groups to which a comparison's rows
-// belong, in order of appearance. Each metric group gets its own table.
-func metricGroupNames(c *compare.Comparison) []string {
-	var out []string
-	for i := range c.Rows {
-		if g := c.Rows[i].CategoryHeading; !slices.Contains(out, g) {
-			out = append(out, g)
-		}
-	}
-	return out
 }
 
 // metricGroupComparisonTable returns a table that compares the metrics of one metric group. It
@@ -144,13 +130,13 @@ func formatErrorMargin(v *compare.Estimate, unit string) string {
 // formatChangeWithVerdict formats the difference between results B and A, followed by a verdict
 // such as "better". Like benchstat, it omits a difference that is not statistically significant.
 func formatChangeWithVerdict(r *compare.Row) string {
-	if r.Verdict == compare.NotSignificant || r.Verdict == compare.NoData {
+	switch {
+	case r.Verdict == compare.NotSignificant || r.Verdict == compare.NoData:
 		return string(r.Verdict)
+	case r.IsRegression:
+		return formatDifference(r) + " (regression)"
 	}
-	if difference := formatDifference(r); difference != "" {
-		return difference + " (" + verdictLabel(r) + ")"
-	}
-	return verdictLabel(r)
+	return formatDifference(r) + " (" + string(r.Verdict) + ")"
 }
 
 // formatDifference formats the value of result B minus that of result A, as a relative change where
@@ -203,29 +189,21 @@ func formatSampleSizes(r *compare.Row) string {
 	return format.Number(float64(r.SampleSize))
 }
 
-func verdictLabel(r *compare.Row) string {
-	if r.IsRegression {
-		return "regression"
-	}
-	return string(r.Verdict)
-}
-
 // rowStyles has the style of a row by its verdict. Other verdicts have the normal style.
 var rowStyles = map[compare.Verdict]render.Style{
 	compare.Better:         render.StyleSuccess,
 	compare.Worse:          render.StyleError,
 	compare.NotSignificant: render.StyleFaint,
 	compare.NoData:         render.StyleFaint,
-	compare.Equal:          render.StyleFaint,
 }
 
-// describeOmittedComparisonRows returns up to four labelled lists of the metrics that appear in no comparison
+// describeOmittedRows returns up to four labelled lists of the metrics that appear in no comparison
 // table:
 //   - metrics that are 0 in every run;
 //   - other metrics that are equal in both results, with their value;
 //   - metrics that duplicate another row;
 //   - metrics that could not be compared, with the reason.
-func describeOmittedComparisonRows(c *compare.Comparison) []string {
+func describeOmittedRows(c *compare.Comparison) []string {
 	var zero, same, duplicates, absent []string
 	for i := range c.Rows {
 		r := &c.Rows[i]
@@ -242,17 +220,13 @@ func describeOmittedComparisonRows(c *compare.Comparison) []string {
 			same = append(same, comparisonRowTitle(r)+" "+formatEstimate(&r.EstimateA, r.Unit))
 		}
 	}
-	byReason := map[string][]string{}
-	var reasons []string
-	for _, a := range c.SkippedMetrics {
-		if byReason[a.Reason] == nil {
-			reasons = append(reasons, a.Reason)
-		}
-		byReason[a.Reason] = append(byReason[a.Reason], a.Metric)
+	reasons := lists.Map(c.SkippedMetrics, func(m compare.SkippedMetric) string { return m.Reason })
+	for _, reason := range lists.Distinct(reasons) {
+		skipped := lists.Filter(c.SkippedMetrics, func(m compare.SkippedMetric) bool { return m.Reason == reason })
+		names := lists.Map(skipped, func(m compare.SkippedMetric) string { return m.Metric })
+		absent = append(absent, strings.Join(names, ", ")+" ("+reason+")")
 	}
-	for _, reason := range reasons {
-		absent = append(absent, strings.Join(byReason[reason], ", ")+" ("+reason+")")
-	}
+
 	var out []string
 	add := func(label string, names []string) {
 		if len(names) > 0 {

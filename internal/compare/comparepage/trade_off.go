@@ -51,7 +51,9 @@ func tradeOffFigure(t *options.Table) *plot.Figure {
 	if tradeOff == nil {
 		return nil
 	}
-	s := &scatter{points: pointsOf(t, tradeOff), limit: tradeOff.Limit, isHigherBetter: tradeOff.IsHigherBetter}
+	all := pointsOf(t, tradeOff)
+	finite := lists.Filter(all, func(p point) bool { return !math.IsNaN(p.x+p.y) && !math.IsInf(p.x+p.y, 0) })
+	s := &scatter{points: finite, limit: tradeOff.Limit, isHigherBetter: tradeOff.IsHigherBetter}
 	if len(s.points) < 2 {
 		return nil
 	}
@@ -67,7 +69,7 @@ func tradeOffFigure(t *options.Table) *plot.Figure {
 		Name: "trade-off", Title: render.CapitalizeWords(tradeOff.Y.Title) + " against " + tradeOff.X.Title,
 		Width: plot.FigureWidth, Height: height, Draw: p.Draw,
 	}
-	if len(s.points) < len(t.Rows)+len(tradeOff.Tried) {
+	if len(s.points) < len(all) {
 		f.HTMLCaption = "Options that lack one of these figures are left out."
 	}
 	for _, kind := range []string{recommended, today, otherOption, ruledOut, triedPassing, triedFailing} {
@@ -84,11 +86,12 @@ func tradeOffFigure(t *options.Table) *plot.Figure {
 	return f
 }
 
-// pointsOf returns the points that have finite figures. The tried settings come first, so that the options cover them.
+// pointsOf returns the tried settings first, so that the options cover them.
 func pointsOf(t *options.Table, tradeOff *options.TradeOff) (points []point) {
 	const maxLabels = 10
-	for _, tried := range tradeOff.Tried {
-		p := point{x: tried.X, y: tried.Y, kind: triedFailing}
+	for i := 0; t.Search != nil && i < len(t.Search.Tried); i++ {
+		tried := &t.Search.Tried[i]
+		p := point{x: t.BillOf(tried), y: tried.PeakLag, kind: triedFailing}
 		if tried.Passes {
 			p.kind = triedPassing
 		}
@@ -113,7 +116,7 @@ func pointsOf(t *options.Table, tradeOff *options.TradeOff) (points []point) {
 		}
 		points = append(points, p)
 	}
-	return slices.DeleteFunc(points, func(p point) bool { return math.IsNaN(p.x+p.y) || math.IsInf(p.x+p.y, 0) })
+	return points
 }
 
 // fitAxis sets the range and the ticks of an axis, and returns its unit unless the column's title has that.

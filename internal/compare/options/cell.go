@@ -49,18 +49,16 @@ func (c *Cell) format(unit string) string {
 		return "never"
 	case math.IsInf(c.Value, 1):
 		return "unlimited"
-	case unit == unitYesNo && c.Value > 0:
-		return "yes"
-	case unit == unitYesNo:
-		return "no"
 	case unit == unitFactor:
 		return format.Significant(c.Value, 2) + "x"
 	case unit == unitUSD:
 		return format.Money(c.Value, unit)
 	case unit == "member-seconds" || unit == "node-seconds": // The title has the unit, which is hours.
 		return format.Significant(c.Value/3600, 3)
+	case unit == "" && c.Value >= 1: // The mean of a count over the runs can have a fraction.
+		return format.WholeNumber(c.Value)
 	case unit == "":
-		return format.Significant(c.Value, 3)
+		return format.Significant(c.Value, 2)
 	}
 	return format.ApproximateQuantity(c.Value, unit)
 }

@@ -77,10 +77,11 @@ func (t *Table) findMisses(r *Row) (misses []string) {
 		}
 	}
 
+	isAny := func(*result.ObjectiveResult) bool { return true }
 	for i := 0; t.today != nil && r.Spec != nil && i < len(t.today.Objectives); i++ {
 		expression := t.today.Objectives[i].Expression
 		isSame := func(o scenario.Objective) bool { return o.Expression == expression }
-		if !slices.ContainsFunc(r.Spec.Objectives, isSame) && t.hasObjective(expression) {
+		if !slices.ContainsFunc(r.Spec.Objectives, isSame) && t.anyResult(expression, isAny) {
 			misses = append(misses, "lacks the objective "+expression)
 		}
 	}
@@ -104,10 +105,6 @@ func (t *Table) anyResult(expression string, matches func(*result.ObjectiveResul
 	return false
 }
 
-func (t *Table) hasObjective(expression string) bool {
-	return t.anyResult(expression, func(*result.ObjectiveResult) bool { return true })
-}
-
 // isUndecidable reports whether no option passes or fails an objective.
 func (t *Table) isUndecidable(expression string) bool {
 	return !t.anyResult(expression, func(o *result.ObjectiveResult) bool {
@@ -126,26 +123,27 @@ func isProbablyMissed(o *result.ObjectiveResult) bool {
 // findWeakerGuarantees compares the guarantees of a row with today's, as `kafkasim check` does.
 //
 // acks=all and a higher min.insync.replicas always tolerate fewer failed brokers. Such a trade of availability for
-// durability may be chosen if nothing else qualifies, provided that writes still survive one failed broker or zone.
+// durability may be chosen if nothing else qualifies, provided that writes still survive one failed broker or zone. So may
+// a producer that no longer retries or blocks, which avoids stalls at the price of failed sends.
 func (r *Row) findWeakerGuarantees(today *scenario.Spec) {
 	if today == nil || r.Spec == nil || r.Spec == today {
 		return
 	}
 
 	var weaker, stronger []guarantee.Change
+	var earlierFailures []string
 	for _, run := range r.runs() {
 		diff := guarantee.CompareScenarios(today, run.Spec)
 		weaker = append(weaker, diff.Weaker...)
 		stronger = append(stronger, diff.Stronger...)
+		earlierFailures = append(earlierFailures, describeEarlierFailures(today, run.Spec, diff.Producers)...)
 	}
 
 	const maxNames = 3
 	describe := func(c guarantee.Change) string {
 		return format.CommaList(c.AffectedTopicsAndClients, maxNames, maxNames) + ": " + c.Description
 	}
-	for _, c := range weaker {
-		r.Weakens = lists.AppendNew(r.Weakens, describe(c))
-	}
+	r.Weakens = lists.Distinct(append(lists.Map(weaker, describe), earlierFailures...))
 
 	isUnacceptable := func(c guarantee.Change) bool {
 		isAboutAvailability := c.Kind == guarantee.BrokerOutageTolerance || c.Kind == guarantee.RackOutageTolerance
@@ -155,6 +153,21 @@ func (r *Row) findWeakerGuarantees(today *scenario.Spec) {
 	if isSafer {
 		r.strengthens = describe(gain)
 	}
-	r.isTrade = len(weaker) > 0 && isSafer && !slices.ContainsFunc(weaker, isUnacceptable)
+	r.isTrade = len(r.Weakens) > 0 && (isSafer || len(weaker) == 0) && !slices.ContainsFunc(weaker, isUnacceptable)
 	r.changesLossRisk = isSafer || slices.ContainsFunc(weaker, guarantee.IsAboutLoss)
+}
+
+// describeEarlierFailures returns a text for each producer that no longer retries or waits. The runs show that only if
+// they have a suitable fault.
+func describeEarlierFailures(before, after *scenario.Spec, producers []guarantee.Pair) (texts []string) {
+	for _, pair := range producers {
+		was, is := &before.Producers[pair.OldIndex], &after.Producers[pair.NewIndex]
+		if was.Config.Retries > 0 && is.Config.Retries == 0 {
+			texts = append(texts, is.Name+": sends fail at every change of leader, because they are no longer retried")
+		}
+		if was.Config.MaxBlock > 0 && is.Config.MaxBlock == 0 {
+			texts = append(texts, is.Name+": sends fail as soon as the buffer is full, because they no longer block")
+		}
+	}
+	return texts
 }

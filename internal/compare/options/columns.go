@@ -53,7 +53,9 @@ const billName = "usd_per_month"
 func (t *Table) addColumns() {
 	all := measures(t.Rows[0].Set.ConsumerHoursUnit())
 	t.addObjectiveColumns(all)
-	t.addPlanColumns()
+	t.addCapacityColumns(t.addBillColumns())
+	t.addMoveColumn("move.bytes", "data to move", "bytes", func(m *planpage.Move) float64 { return m.Bytes })
+	t.addMoveColumn("move.time", "time to move it", "s", (*planpage.Move).Seconds)
 	for i := range all {
 		t.addMeasure(&all[i], scenario.OwnRuns)
 		if all[i].hasYear && slices.ContainsFunc(t.Sets(), func(s *result.Set) bool { return s.Yearly != nil }) {
@@ -96,10 +98,7 @@ func (c *Column) isEmpty() bool {
 // LacksWindows reports whether a result lacks the windows that have changed a metric of another option. Its figure
 // then counts as neither better nor worse.
 func (t *Table) LacksWindows(metric string, set *result.Set) bool {
-	return slices.ContainsFunc(
-		t.Sets(),
-		func(other *result.Set) bool { return compare.LacksWindows(metric, set, other) },
-	)
+	return slices.ContainsFunc(t.Sets(), func(o *result.Set) bool { return compare.LacksWindows(metric, set, o) })
 }
 
 // limitPattern matches the comparison that ends an objective.
@@ -160,7 +159,8 @@ func (t *Table) newObjectiveColumn(first *result.ObjectiveResult, all []measure)
 			cell.Value = o.Observed
 		}
 		if o.Verdict == result.Fail && c.harm(cell.Value) < c.harm(c.limit) {
-			cell = Cell{Value: math.NaN(), hidden: &o.Observed} // The figure ends before the harm that decided.
+			// The figure ends before the harm that decided.
+			cell = Cell{Value: math.NaN(), Text: "after the run", hidden: &o.Observed}
 		}
 		cell.Verdict = &o.Verdict
 		if o.IsLowerBound && !math.IsNaN(cell.Value) {
@@ -215,11 +215,7 @@ func (t *Table) addMeasure(m *measure, analysis scenario.Analysis) {
 	parts = t.selectShown(&total, parts)
 	if m.metric == metricname.ConsumersTime {
 		total.Section = Bill
-		isBilledAlike := !slices.ContainsFunc(
-			t.Rows,
-			func(r Row) bool { return r.billedHours != t.Rows[0].billedHours },
-		)
-		total.isShown = !total.hasSameText() && (!isBilledAlike || t.today == nil)
+		total.isShown = !total.hasSameText() && t.hasAutoscaler()
 	}
 
 	for _, c := range append([]Column{total}, parts...) {
@@ -362,68 +358,83 @@ func (t *Table) newMeasureColumn(m *measure, labels string, analysis scenario.An
 	return c
 }
 
-// addPlanColumns adds the figures that are calculated, and not simulated.
-func (t *Table) addPlanColumns() {
-	add := func(section Section, name, title, unit string, valueOf func(*Row) float64) *Column {
-		c := Column{Name: name, Metric: name, Title: title, Unit: unit, Section: section, role: neutral}
-		t.fill(&c, func(r *Row) Cell { return Cell{Value: valueOf(r)} })
-		c.isShown = !c.hasSameText()
-		if c.isEmpty() {
-			return &c
+// addPlanColumn adds a figure that is calculated, and not simulated, unless no option has it. It is shown if it differs.
+func (t *Table) addPlanColumn(c Column, cellOf func(*Row) Cell) *Column {
+	c.Metric = c.Name
+	t.fill(&c, cellOf)
+	c.isShown = c.isShown || !c.hasSameText()
+	if c.isEmpty() {
+		return &c
+	}
+	t.Columns = append(t.Columns, c)
+	return &t.Columns[len(t.Columns)-1]
+}
+
+// addBillColumns reports whether the options differ in their number of brokers.
+func (t *Table) addBillColumns() (isResized bool) {
+	add := func(name, title, unit string, valueOf func(*Row) float64) *Column {
+		c := Column{Name: name, Title: title, Unit: unit, Section: Bill, role: neutral}
+		return t.addPlanColumn(c, func(r *Row) Cell { return Cell{Value: valueOf(r)} })
+	}
+
+	add(billName, "bill per month", unitUSD, func(r *Row) float64 { return float64(r.USDPerMonth) }).isShown = true
+	add("price", "cluster without consumers", unitUSD, func(r *Row) float64 { return r.clusterPrice }).isShown = false
+	isResized = add("brokers", "brokers", "", func(r *Row) float64 { return nanIfZero(float64(r.brokerCount())) }).isShown
+	if !t.hasAutoscaler() {
+		add("pods", "consumer pods", "", func(r *Row) float64 { return r.billedHours / r.Spec.Duration.Hours() })
+	}
+	return isResized
+}
+
+// hasAutoscaler reports whether an option has an autoscaler, or may have one.
+func (t *Table) hasAutoscaler() bool {
+	return slices.ContainsFunc(t.Rows, func(r Row) bool { return r.Spec == nil || r.Spec.HasAutoscaler() })
+}
+
+func (t *Table) addCapacityColumns(isResized bool) {
+	add := func(name, title, unit string, cellOf func(*Row) Cell) *Column {
+		c := Column{
+			Name: name, Title: title, Unit: unit, Section: Capacity, direction: scenario.MoreIsBetter, isShown: isResized,
 		}
-		t.Columns = append(t.Columns, c)
-		return &t.Columns[len(t.Columns)-1]
-	}
-	addCapacity := func(name, title, unit string, valueOf func(*planpage.Capacity) float64) *Column {
-		c := add(Capacity, name, title, unit, func(r *Row) float64 {
+		return t.addPlanColumn(c, func(r *Row) Cell {
 			if r.capacity == nil {
-				return math.NaN()
+				return Cell{Value: math.NaN()}
 			}
-			return valueOf(r.capacity)
+			return cellOf(r)
 		})
-		c.role = major
-		c.direction = scenario.MoreIsBetter
+	}
+
+	add("survives.broker", "survives a lost broker at the peak", unitYesNo,
+		func(r *Row) Cell { return survivalCell(r.capacity.Broker) })
+	add("survives.zone", "survives a lost zone at the peak", unitYesNo, func(r *Row) Cell {
+		c := survivalCell(r.capacity.Zone)
+		if len(r.behindWithoutZone) > 0 {
+			c.Text = "yes, with lag"
+		}
 		return c
-	}
-	addMove := func(name, title, unit string, valueOf func(*planpage.Move) float64) {
-		add(Capacity, name, title, unit, func(r *Row) float64 {
-			if r.move == nil {
-				return math.NaN()
-			}
-			return valueOf(r.move)
-		}).isShown = true
-	}
+	})
 
-	add(Bill, billName, "bill per month", unitUSD, func(r *Row) float64 { return float64(r.USDPerMonth) }).isShown = true
-	add(Bill, "price", "cluster without consumers", unitUSD, func(r *Row) float64 { return r.clusterPrice }).
-		isShown = false
-	brokersOf := func(r *Row) float64 { return nanIfZero(float64(r.brokerCount())) }
-	isResized := add(Bill, "brokers", "brokers", "", brokersOf).isShown
-
-	broker := addCapacity("survives.broker", "survives a lost broker at the peak", unitYesNo,
-		func(c *planpage.Capacity) float64 { return c.SurvivesBroker })
-	broker.isShown = broker.isShown || isResized
-	zone := addCapacity("survives.zone", "survives a lost zone at the peak", unitYesNo,
-		func(c *planpage.Capacity) float64 { return c.SurvivesZone })
-	zone.isShown = zone.isShown || isResized
-
-	growth := addCapacity("growth", "room to grow", unitFactor, func(c *planpage.Capacity) float64 { return c.Growth })
+	growth := add("growth", "room to grow", unitFactor, func(r *Row) Cell { return Cell{Value: r.capacity.Growth} })
 	growth.isShown = growth.differs() || isResized
-	room := *growth
-	ofBrokers := addCapacity("growth.brokers", "room to grow on the brokers", unitFactor,
-		func(c *planpage.Capacity) float64 { return c.GrowthOfBrokers })
-	ofBrokers.isRepeated = slices.EqualFunc(
-		room.Cells,
-		ofBrokers.Cells,
-		func(a, b Cell) bool { return a.Text == b.Text },
-	)
+	room := growth.Cells
+	ofBrokers := add("growth.brokers", "room to grow on the brokers", unitFactor,
+		func(r *Row) Cell { return Cell{Value: r.capacity.GrowthOfBrokers} })
+	ofBrokers.isRepeated = slices.EqualFunc(room, ofBrokers.Cells, func(a, b Cell) bool { return a.Text == b.Text })
 	ofBrokers.isShown = ofBrokers.differs() && !ofBrokers.isRepeated
 	ofBrokers.role = minor
 
-	addCapacity("rebuild.time", "time to rebuild a broker", "s",
-		func(c *planpage.Capacity) float64 { return c.RebuildSeconds }).direction = scenario.LessIsBetter
-	addMove("move.bytes", "data to move", "bytes", func(m *planpage.Move) float64 { return m.Bytes })
-	addMove("move.time", "time to move it", "s", (*planpage.Move).Seconds)
+	add("rebuild.time", "time to rebuild a broker", "s",
+		func(r *Row) Cell { return Cell{Value: r.capacity.RebuildSeconds} }).direction = scenario.LessIsBetter
+}
+
+func (t *Table) addMoveColumn(name, title, unit string, valueOf func(*planpage.Move) float64) {
+	c := Column{Name: name, Title: title, Unit: unit, Section: Capacity, role: neutral, isShown: true}
+	t.addPlanColumn(c, func(r *Row) Cell {
+		if r.move == nil {
+			return Cell{Value: math.NaN()}
+		}
+		return Cell{Value: valueOf(r.move)}
+	})
 }
 
 // ShownColumns returns the columns that a report shows, in its order.
@@ -435,7 +446,6 @@ func (t *Table) ShownColumns() []Column {
 
 // HasUnlikeFigures reports whether a figure is not compared, because of LacksWindows.
 func (t *Table) HasUnlikeFigures() bool {
-	return slices.ContainsFunc(t.Columns, func(c Column) bool {
-		return slices.ContainsFunc(c.Cells, func(x Cell) bool { return x.isUnlike })
-	})
+	isUnlike := func(x Cell) bool { return x.isUnlike }
+	return slices.ContainsFunc(t.Columns, func(c Column) bool { return slices.ContainsFunc(c.Cells, isUnlike) })
 }

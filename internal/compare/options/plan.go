@@ -3,6 +3,7 @@ package options
 import (
 	"cmp"
 	"math"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -21,8 +22,8 @@ func ConsumerPrice(spec *scenario.Spec, consumerHours float64) float64 {
 	return consumerHours / spec.Duration.Hours() * sizing.MonthlyPrice(hourly)
 }
 
-// addPlan adds the bill and the capacity that `kafkasim plan --cluster` calculates.
-func (r *Row) addPlan(today *scenario.Spec) {
+// addBill adds the bill that `kafkasim plan --cluster` calculates, and the consumers. today may be nil.
+func (r *Row) addBill(today *scenario.Spec) {
 	r.USDPerMonth = result.UnknownFigure()
 	r.clusterPrice = math.NaN()
 	for _, run := range r.runs() { // Each cluster of an option has all groups.
@@ -41,13 +42,33 @@ func (r *Row) addPlan(today *scenario.Spec) {
 	for _, run := range r.runs() {
 		r.clusterPrice += clusterPriceOf(run.Spec)
 	}
+	if r.dropsInstanceType(today) {
+		r.clusterPrice = math.NaN()
+	}
 	r.USDPerMonth = result.Figure(math.Round(r.clusterPrice + ConsumerPrice(r.Spec, r.billedHours)))
+}
+
+// dropsInstanceType reports whether only today's brokers have a list price. The option would be priced as the cheapest
+// type that carries its load, which is no saving.
+func (r *Row) dropsInstanceType(today *scenario.Spec) bool {
+	hasListPrice := func(spec *scenario.Spec) bool { return sizing.ProviderOf(spec.Clusters[0].Brokers[0].Hardware) != "" }
+	return today != nil && r.Spec != nil && hasListPrice(today) && !hasListPrice(r.Spec)
+}
+
+// addCapacity adds the capacity that `kafkasim plan --cluster` calculates, and the move from today's cluster.
+func (r *Row) addCapacity(today *scenario.Spec) {
+	if r.Spec == nil {
+		return
+	}
 
 	r.capacity = plan.CapacityOf(r.Spec)
 	for _, run := range r.MoreRuns {
 		r.capacity = r.capacity.Lowest(plan.CapacityOf(run.Spec))
 	}
-	if today != nil && len(r.MoreRuns) == 0 {
+	if r.capacity != nil && r.capacity.Zone == planpage.Survives && len(r.MoreRuns) == 0 {
+		r.behindWithoutZone = r.groupsBehindWithoutZone()
+	}
+	if today != nil && today != r.Spec && len(r.MoreRuns) == 0 {
 		r.move = plan.MoveBetween(today, r.Spec)
 	}
 }
@@ -96,7 +117,38 @@ func (r *Row) brokerCount() (n int) {
 	return n
 }
 
-// describeSteps returns the steps from today's cluster to that of a row, or "" if only settings change.
+// survivalCell returns whether the brokers survive a failure, or the reason why not.
+func survivalCell(s planpage.Survival) Cell {
+	return map[planpage.Survival]Cell{
+		planpage.UnknownSurvival:  {Value: math.NaN()},
+		planpage.StopsWrites:      {Text: "no: writes stop"},
+		planpage.OverloadsBrokers: {Text: "no: overloaded"},
+		planpage.Survives:         {Value: 1, Text: "yes"},
+	}[s]
+}
+
+// groupsBehindWithoutZone returns the groups that keep up with the peak, but not without the pods of one zone.
+func (r *Row) groupsBehindWithoutZone() (names []string) {
+	reduced := *r.Spec
+	reduced.Groups = slices.Clone(r.Spec.Groups)
+	reduced.ApplyDefaultZones()
+	for i := range reduced.Groups {
+		if g := &reduced.Groups[i]; len(g.Zones) > 1 && g.MaxPods() > 1 {
+			g.Members = g.MaxPods() * (len(g.Zones) - 1) / len(g.Zones) * g.ConsumersPerPod()
+			g.Autoscaler = nil
+		}
+	}
+
+	healthy := sizing.FindKnownLoad(r.Spec).Groups
+	for i, g := range sizing.FindKnownLoad(&reduced).Groups {
+		if g.Limit.Used > 1 && healthy[i].Limit.Used <= 1 {
+			names = append(names, reduced.Groups[i].Name)
+		}
+	}
+	return names
+}
+
+// describeSteps returns the steps from today's cluster to that of a row, or "" if only Kafka's settings change.
 func (r *Row) describeSteps(today *scenario.Spec) string {
 	if today == nil || r.Spec == nil || len(r.MoreRuns) > 0 {
 		return ""
@@ -126,6 +178,10 @@ func (r *Row) describeSteps(today *scenario.Spec) string {
 			steps = append(steps, "migrate "+was.Name+" to a new topic, because Kafka cannot remove partitions")
 		}
 	}
+	if changes := describeGroupChanges(today, r.Spec); len(changes) > 0 {
+		const maxListed = 4
+		steps = append(steps, format.List(format.Abbreviate(changes, maxListed, maxListed-1)))
+	}
 
 	if len(steps) == 0 {
 		return ""
@@ -133,11 +189,30 @@ func (r *Row) describeSteps(today *scenario.Spec) string {
 	return format.Sentence(strings.Join(steps, ". Then "))
 }
 
+// describeGroupChanges returns a clause for each group that gets another size or autoscaler.
+func describeGroupChanges(before, after *scenario.Spec) (clauses []string) {
+	for i := range after.Groups {
+		k := before.GroupIndex(after.Groups[i].Name)
+		if k < 0 {
+			continue
+		}
+
+		switch was, is := &before.Groups[k], &after.Groups[i]; {
+		case !reflect.DeepEqual(was.Autoscaler, is.Autoscaler):
+			clauses = append(clauses, "change the autoscaling of "+is.Name)
+		case is.Autoscaler == nil && was.InitialPodCount() != is.InitialPodCount():
+			clauses = append(clauses, "scale "+is.Name+" from "+format.Int(was.InitialPodCount())+" to "+
+				format.Count(is.InitialPodCount(), "pod"))
+		}
+	}
+	return clauses
+}
+
 func brokerTypeOf(spec *scenario.Spec) string {
 	return strings.TrimSuffix(spec.Clusters[0].Brokers[0].Hardware.Name, scenario.CustomizedHardwareSuffix)
 }
 
-// describeMove returns a clause for each step to another number of brokers.
+// describeMove returns a clause for each step to another number of brokers or replicas.
 func describeMove(m *planpage.Move) (steps []string) {
 	move := "move " + format.ApproximateQuantity(m.Bytes, "bytes")
 	switch {
@@ -145,7 +220,7 @@ func describeMove(m *planpage.Move) (steps []string) {
 		move = "reassign the partitions, which moves no data"
 	case m.Duration == scenario.Forever:
 		move += ", for which the peak traffic leaves no bandwidth"
-	default:
+	case m.Duration > 0:
 		move += ", which takes " + format.RoundedDuration(m.Duration) + " at a throttle of " +
 			format.ByteRate(float64(m.ReplicationThrottle), 3)
 	}
@@ -153,8 +228,11 @@ func describeMove(m *planpage.Move) (steps []string) {
 	if m.LargerDisk > 0 {
 		steps = append(steps, "enlarge the disks to "+format.ExactBinaryBytes(m.LargerDisk))
 	}
-	if m.AddedBrokers > 0 {
+	switch {
+	case m.AddedBrokers > 0:
 		return append(steps, "add "+format.Count(m.AddedBrokers, "broker")+" and "+move)
+	case m.AddedBrokers == 0:
+		return append(steps, "add the replicas and "+move)
 	}
 	return append(steps, move, "remove the "+format.Count(-m.AddedBrokers, "empty broker"))
 }

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/kafkasim/kafkasim/internal/plan"
+	"github.com/kafkasim/kafkasim/internal/plan/planpage"
 	"github.com/kafkasim/kafkasim/models/sizing"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -64,16 +64,11 @@ func findOverload(before, after *scenario.Spec) string {
 }
 
 func (t *Table) findLostSurvival(r *Row) string {
-	is := r.capacity
-	if is == nil || (is.SurvivesBroker != 0 && is.SurvivesZone != 0) {
-		return ""
-	}
-
-	switch was := plan.CapacityOf(t.today); {
-	case was == nil:
-	case is.SurvivesBroker < was.SurvivesBroker:
+	switch was, is := t.todaysCapacity, r.capacity; {
+	case was == nil || is == nil:
+	case was.Broker == planpage.Survives && is.Broker != planpage.Survives:
 		return "no longer survives a lost broker at the peak"
-	case is.SurvivesZone < was.SurvivesZone:
+	case was.Zone == planpage.Survives && is.Zone != planpage.Survives && is.Zone != planpage.UnknownSurvival:
 		return "no longer survives a lost zone at the peak"
 	}
 	return ""

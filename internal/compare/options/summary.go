@@ -20,6 +20,9 @@ func (t *Table) Verdict() render.Verdict {
 	switch {
 	case t.Recommended != nil:
 		v.Headline = t.describeChoice()
+		if t.keepsUnlistedToday() {
+			details = nil // They compare the options with each other.
+		}
 		details = append(details, t.describeUndecidable()...)
 		if harms := t.differences(*t.Recommended, true); len(harms) == 0 || harms[0].weight < severeFactor {
 			v.Style = render.StyleSuccess
@@ -41,7 +44,7 @@ func (t *Table) Verdict() render.Verdict {
 
 func (t *Table) describeChoice() string {
 	r := &t.Rows[*t.Recommended]
-	met := len(lists.Filter(r.results, func(o result.ObjectiveResult) bool { return o.Verdict == result.Pass }))
+	met := r.MetCount()
 	reason := "it meets all " + format.Count(met, "objective")
 	switch {
 	case met == 0:
@@ -54,19 +57,15 @@ func (t *Table) describeChoice() string {
 		reason = "it meets both objectives"
 	}
 
-	todaysBill := result.UnknownFigure()
-	if t.TodayRow == nil && t.today != nil { // Today was not simulated, so its autoscalers count as the option's.
-		today := Row{Spec: t.today, Set: r.Set}
-		today.addPlan(nil)
-		todaysBill = today.USDPerMonth
-	}
-
 	others := slices.DeleteFunc(t.qualifiedRows(), func(i int) bool { return i == *t.Recommended })
 	switch {
 	case t.TodayRow != nil && *t.TodayRow != *t.Recommended:
 		return "Choose " + r.Name + ": " + reason + r.describeSaving(t.Rows[*t.TodayRow].USDPerMonth, "") + "."
-	case todaysBill.Known() && todaysBill != r.USDPerMonth:
-		reason += r.describeSaving(todaysBill, " than today")
+	case t.keepsUnlistedToday():
+		return "Keep today's setting: it qualifies too" + t.unlistedToday.describeSaving(r.USDPerMonth, " than "+r.Name) +
+			", the best of the options."
+	case t.unlistedToday != nil && t.unlistedToday.USDPerMonth.Known() && t.unlistedToday.USDPerMonth != r.USDPerMonth:
+		reason += r.describeSaving(t.unlistedToday.USDPerMonth, " than today")
 	case len(others) > 0:
 		next := slices.MinFunc(others, t.compareRows)
 		reason += r.describeSaving(t.Rows[next].USDPerMonth, " than "+t.Rows[next].Name)
@@ -220,45 +219,58 @@ func (t *Table) DescribeLargestDifferences() (sentences []string) {
 
 // Summary returns what the recommended option changes and how to get there, and then what the others miss.
 func (t *Table) Summary() (lines render.SummaryList) {
-	add := func(label, text string) {
-		if text != "" {
-			lines = append(lines, render.SummaryLine{Label: label, Text: text})
-		}
+	if t.Recommended != nil && !t.keepsUnlistedToday() {
+		lines = t.summarizeRecommendation()
+	}
+	if today := t.unlistedToday; today != nil && today.IsRuledOut() {
+		lines = addLine(lines, "Today", format.Sentence("the file's own setting "+strings.Join(today.misses, "; ")))
 	}
 
-	if t.Recommended != nil {
-		r := &t.Rows[*t.Recommended]
-		add("Worse", t.listDifferences(*t.Recommended, true))
-		add("Better", t.listDifferences(*t.Recommended, false))
-		for _, text := range r.Weakens {
-			add("Weaker", format.Sentence("for "+text))
-		}
-		add("Caveat", t.describeCaveats(r))
-		add("Getting there", r.describeSteps(t.today))
-		if t.Reference() != *t.Recommended || t.TodayRow == nil {
-			lines = append(lines, r.FlagLines()...)
-		}
-	}
-
-	if t.TodayRow == nil && t.Recommended != nil {
-		add("Today", "The file's own setting is not among the options. Add it to see whether it is better.")
-	}
 	for i := range t.Rows {
-		if r := &t.Rows[i]; t.Recommended != nil && i != *t.Recommended && !r.IsRuledOut() && r.strengthens != "" {
-			add("Safer", r.Name+", for "+r.strengthens+".")
+		switch r := &t.Rows[i]; {
+		case t.Recommended == nil || i == *t.Recommended || r.IsRuledOut():
+		case r.strengthens != "":
+			lines = addLine(lines, "Safer", r.Name+", for "+r.strengthens+".")
+		case r.isTrade:
+			lines = addLine(lines, "Weaker", r.Name+", for "+strings.Join(r.Weakens, "; for ")+".")
 		}
 	}
 
 	for _, s := range t.groupTexts(t.describeRejection) {
 		const maxNames = 4
-		add("Ruled out", format.CommaList(s.names, maxNames, maxNames-1)+": "+s.text)
+		lines = addLine(lines, "Ruled out", format.CommaList(s.names, maxNames, maxNames-1)+": "+s.text)
 	}
 	if t.Recommended == nil && len(t.Rows) == 2 && t.TodayRow != nil && !t.Rows[1].IsRuledOut() {
-		add("Getting there", t.Rows[1].describeSteps(t.today))
+		lines = addLine(lines, "Getting there", t.Rows[1].describeSteps(t.today))
 	}
 	if slices.ContainsFunc(t.Sets(), t.Rows[0].Set.DiffersInAcksAll) {
-		add("Trade-off", "With acks=all, a failed follower stalls writes too, until it leaves the ISR. "+
+		lines = addLine(lines, "Trade-off", "With acks=all, a failed follower stalls writes too, until it leaves the ISR. "+
 			"Otherwise only a failed leader does.")
+	}
+	return lines
+}
+
+// addLine appends a line unless its text is empty.
+func addLine(lines render.SummaryList, label, text string) render.SummaryList {
+	if text == "" {
+		return lines
+	}
+	return append(lines, render.SummaryLine{Label: label, Text: text})
+}
+
+func (t *Table) summarizeRecommendation() (lines render.SummaryList) {
+	r := &t.Rows[*t.Recommended]
+	lines = addLine(lines, "Worse", t.listDifferences(*t.Recommended, true))
+	lines = addLine(lines, "Better", t.listDifferences(*t.Recommended, false))
+	for _, text := range r.Weakens {
+		lines = addLine(lines, "Weaker", format.Sentence("for "+text))
+	}
+	lines = addLine(lines, "Caveat", t.describeCaveats(r))
+	if t.Search == nil { // A search lists the fields to change.
+		lines = addLine(lines, "Getting there", r.describeSteps(t.today))
+	}
+	if t.Reference() != *t.Recommended || t.TodayRow == nil {
+		lines = append(lines, r.FlagLines()...)
 	}
 	return lines
 }
@@ -311,7 +323,7 @@ func (o *Option) FlagLines() render.SummaryList {
 
 // DescribeSameFigures returns a sentence with the main figures that the table omits because they do not differ.
 func (t *Table) DescribeSameFigures() string {
-	const maxNines = 4
+	const maxNines, minNotableCount = 4, 0.1
 	var items []string
 	ninesCount := 0
 	for i := range t.Columns {
@@ -328,6 +340,9 @@ func (t *Table) DescribeSameFigures() string {
 		_, worst, best := c.spread(c.allRows())
 		values := slices.Compact([]string{c.Cells[best].Text, c.Cells[worst].Text})
 		text := strings.Join(values, " to ")
+		if most := c.Cells[worst].Value; c.Unit == "records" && most > 0 && most < minNotableCount {
+			text = "negligible"
+		}
 		if slices.ContainsFunc(c.Cells, func(x Cell) bool { return math.IsNaN(x.Value) }) {
 			text += " where known"
 		}
@@ -355,6 +370,9 @@ func (t *Table) addNotes() {
 		} else {
 			unread = append(unread, r.Name)
 		}
+		if r.dropsInstanceType(t.today) {
+			t.Notes = append(t.Notes, r.Name+" has no bill, because it names no instance type. Set hardware.profile.")
+		}
 		if !countsAllLosses(r.Set, "") {
 			t.Notes = append(t.Notes, "The total losses of "+r.Name+" are unknown, because "+uncountedLossReason+".")
 		}
@@ -367,6 +385,7 @@ func (t *Table) addNotes() {
 	if len(specs) > 0 {
 		t.Notes = append(t.Notes, upgradeNotes(specs)...)
 	}
+	t.addCapacityNotes()
 	if t.HasUnlikeFigures() {
 		t.Notes = append(t.Notes, UnlikeNote)
 	}
@@ -374,4 +393,20 @@ func (t *Table) addNotes() {
 		t.Notes = append(t.Notes, "The bill has list prices for brokers, volumes, controllers and cross-zone traffic, "+
 			"and one core for each consumer pod.")
 	}
+}
+
+// addCapacityNotes names the limits behind the figures of the capacity.
+func (t *Table) addCapacityNotes() {
+	growth := t.Column("growth")
+	textsOf := func(row int) (texts []string) {
+		r := &t.Rows[row]
+		if growth != nil && growth.isShown && r.capacity != nil && r.capacity.FirstLimit != "" {
+			texts = append(texts, "Room to grow is limited by "+r.capacity.FirstLimit+".")
+		}
+		if len(r.behindWithoutZone) > 0 {
+			texts = append(texts, "Without a zone's pods, the lag of "+format.List(r.behindWithoutZone)+" grows at the peak.")
+		}
+		return texts
+	}
+	t.Notes = append(t.Notes, lists.Map(t.groupTexts(textsOf), t.label)...)
 }

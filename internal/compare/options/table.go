@@ -10,10 +10,12 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/compare"
+	"github.com/kafkasim/kafkasim/internal/plan"
 	"github.com/kafkasim/kafkasim/internal/plan/planpage"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
@@ -54,11 +56,12 @@ type Search struct {
 	Tried []Trial
 }
 
-// A Trial is the outcome of one setting for the group of a Search.
+// A Trial has the figures of a setting's first run, for the group of a Search.
 type Trial struct {
-	ConsumerHours float64 // per run
-	PeakLag       float64 // in seconds
-	Passes        bool
+	Overrides     []string `json:"set"`
+	ConsumerHours float64  `json:"consumer_hours"`
+	PeakLag       float64  `json:"peak_lag"` // in seconds
+	Passes        bool     `json:"passes"`   // in all the runs that it got
 }
 
 // A Table holds the figures of each option, and the choice. `kafkasim compare --json` writes it.
@@ -86,7 +89,10 @@ type Table struct {
 	TodayRow *int     `json:"-"` // nil if no option is the unchanged scenario
 	Search   *Search  `json:"-"`
 
-	today *scenario.Spec
+	today          *scenario.Spec
+	todaysCapacity *planpage.Capacity // nil if unknown
+	// unlistedToday stands in for today's row if there is none. It has a verdict only after SetUnlistedToday.
+	unlistedToday *Row
 }
 
 // A Row is an option with its figures.
@@ -101,19 +107,25 @@ type Row struct {
 	USDPerMonth   result.Figure      `json:"usd_per_month"`     // whole dollars, with the consumers
 	Weakens       []string           `json:"weakens,omitempty"` // the guarantees that are weaker than today's
 
-	results         []result.ObjectiveResult // in the order of Objectives
-	billedHours     float64                  // of the consumers, per run
-	clusterPrice    float64                  // NaN if unknown
-	capacity        *planpage.Capacity       // nil if unknown
-	move            *planpage.Move           // nil if the number of brokers stays
-	misses          []string                 // clauses on why the option cannot be recommended
-	strengthens     string                   // a guarantee against losses that is stronger than today's, or ""
-	isTrade         bool                     // see findWeakerGuarantees
-	changesLossRisk bool                     // whether a guarantee against losses differs from today's
+	results           []result.ObjectiveResult // in the order of Objectives
+	billedHours       float64                  // of the consumers, per run
+	clusterPrice      float64                  // NaN if unknown
+	capacity          *planpage.Capacity       // nil if unknown
+	move              *planpage.Move           // nil if no data moves
+	behindWithoutZone []string                 // the groups that fall behind at the peak while a zone is lost
+	misses            []string                 // clauses on why the option cannot be recommended
+	strengthens       string                   // a guarantee against losses that is stronger than today's, or ""
+	isTrade           bool                     // see findWeakerGuarantees
+	changesLossRisk   bool                     // whether a guarantee against losses differs from today's
 }
 
 // Results returns the details of Objectives.
 func (r *Row) Results() []result.ObjectiveResult { return r.results }
+
+// MetCount returns the number of objectives that pass.
+func (r *Row) MetCount() int {
+	return len(lists.Filter(r.results, func(o result.ObjectiveResult) bool { return o.Verdict == result.Pass }))
+}
 
 // IsRuledOut reports whether the option misses an objective or weakens a guarantee.
 func (r *Row) IsRuledOut() bool { return len(r.misses) > 0 }
@@ -159,11 +171,38 @@ func NewTable(in Input) *Table {
 		}
 	}
 
+	if t.TodayRow != nil {
+		t.todaysCapacity = t.Rows[*t.TodayRow].capacity
+	} else {
+		t.todaysCapacity = plan.CapacityOf(t.today)
+	}
+
 	t.addColumns()
 	t.choose()
+	if t.TodayRow == nil && t.Recommended != nil { // Its autoscalers count as those of the recommended option.
+		t.unlistedToday = &Row{Spec: t.today, Set: t.Rows[*t.Recommended].Set}
+		t.unlistedToday.addBill(nil)
+	}
 	t.addNotes()
 	t.collectWarnings()
 	return t
+}
+
+// MayKeepUnlistedToday reports whether today's file is not among the options, and may cost less than the recommended one.
+// The caller should then judge it, and call SetUnlistedToday.
+func (t *Table) MayKeepUnlistedToday() bool {
+	return t.unlistedToday != nil && t.unlistedToday.USDPerMonth < t.Rows[*t.Recommended].USDPerMonth
+}
+
+// SetUnlistedToday adds the result of today's file to the summary. It gets no row.
+func (t *Table) SetUnlistedToday(set *result.Set) {
+	t.unlistedToday = new(t.newRow(Option{Spec: t.today, Set: set}))
+	t.unlistedToday.misses = t.findMisses(t.unlistedToday)
+}
+
+// keepsUnlistedToday reports whether today's file is known to be a better choice than all options.
+func (t *Table) keepsUnlistedToday() bool {
+	return t.MayKeepUnlistedToday() && t.unlistedToday.Verdict != "" && !t.unlistedToday.IsRuledOut()
 }
 
 func (t *Table) newRow(o Option) Row {
@@ -183,7 +222,8 @@ func (t *Table) newRow(o Option) Row {
 		r.Verdict = verdict.String()
 	}
 
-	r.addPlan(t.today)
+	r.addBill(t.today)
+	r.addCapacity(t.today)
 	r.findWeakerGuarantees(t.today)
 	return r
 }
@@ -260,7 +300,10 @@ func (t *Table) label(s sharedText) string {
 	if len(s.names) == len(t.Rows) {
 		return s.text
 	}
-	return strings.Join(s.names, "; ") + ": " + s.text
+	if len(t.Keys) > 1 { // The names of combinations contain "and".
+		return strings.Join(s.names, "; ") + ": " + s.text
+	}
+	return format.List(s.names) + ": " + s.text
 }
 
 func (t *Table) collectWarnings() {
@@ -273,9 +316,8 @@ func (t *Table) collectWarnings() {
 	reference := &t.Rows[t.Reference()]
 	for i := range t.Rows {
 		r := &t.Rows[i]
-		t.Warnings = append(
-			t.Warnings,
-			compare.DescribeDifferentMethods(reference.Set, r.Set, reference.Name, r.Name)...)
+		methods := compare.DescribeDifferentMethods(reference.Set, r.Set, reference.Name, r.Name)
+		t.Warnings = append(t.Warnings, methods...)
 	}
 
 	warningsOf := func(row int) []string {

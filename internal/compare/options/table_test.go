@@ -75,7 +75,8 @@ func TestCheapestOptionThatQualifiesIsRecommended(t *testing.T) {
 		return newOption(t, name, strings.Fields(override), v...)
 	}
 	three := func(v ...result.Verdict) Option { return with("three", "cluster.brokers=3", v...) }
-	const acksOne = "producers.p.config.acks=1"
+	const acksOne, noBlocking = "producers.p.config.acks=1", "producers.p.config.max.block.ms=0"
+	const lean = "consumers.g.members=3"
 
 	objected := three(pass)
 	objected.Objection = "fails with more traffic"
@@ -109,6 +110,11 @@ func TestCheapestOptionThatQualifiesIsRecommended(t *testing.T) {
 			with("today", acksOne, fail), with("strict", "topics.t.config.min.insync.replicas=3", pass),
 		}, ""},
 		{"acks=0 hides its losses", []Option{with("today", "producers.p.config.acks=0", pass), with("all", "", pass)}, "all"},
+		{"no retries", []Option{today(pass), with("drop", lean+" producers.p.config.retries=0", pass)}, "today"},
+		{"no blocking", []Option{today(pass), with("drop", lean+" "+noBlocking, pass)}, "today"},
+		{"no blocking as the only way", []Option{today(fail), with("drop", noBlocking, pass)}, "drop"},
+		{"no instance type", []Option{today(pass), with("own", "cluster.brokers=3 cluster.hardware={}", pass)}, "today"},
+		{"one zone", []Option{today(pass), with("one", "cluster.zones=[a]", pass)}, "today"},
 		{"an objection", []Option{today(pass), objected}, "today"},
 		{"a preference", []Option{today(pass), preferred}, "nine"},
 		{"no objectives", []Option{today(), three()}, ""},
@@ -182,12 +188,13 @@ func TestBillIsThatOfPlanWithTheConsumers(t *testing.T) {
 func TestResizingMovesTheShareOfTheAddedOrRemovedBrokers(t *testing.T) {
 	t.Parallel()
 	table := tableOf(newOption(t, "today", nil), newOption(t, "three", []string{"cluster.brokers=3"}),
-		newOption(t, "nine", []string{"cluster.brokers=9"}))
+		newOption(t, "nine", []string{"cluster.brokers=9"}),
+		newOption(t, "four replicas", []string{"topics.t.replication_factor=4"}))
 	bytes, seconds := table.Column("move.bytes").Cells, table.Column("move.time").Cells
 
 	const stored = 3 * 10e6 * 86400
 	const tolerance = 0.1 // Batch headers add a few percent.
-	for row, share := range map[int]float64{1: 1.0 / 2, 2: 1.0 / 3} {
+	for row, share := range map[int]float64{1: 1.0 / 2, 2: 1.0 / 3, 3: 1.0 / 3} {
 		got, want := bytes[row].Value, share*stored
 		if !(math.Abs(got/want-1) <= tolerance && seconds[row].Value > 0) {
 			t.Errorf("%s moves %g bytes in %g s, want %g bytes", table.Rows[row].Name, got, seconds[row].Value, want)
@@ -231,7 +238,19 @@ func TestSurvivalNeedsCapacityAndReplicas(t *testing.T) {
 		}))
 
 	got := lists.Map(table.Column("survives.broker").Cells, func(c Cell) string { return c.Text })
-	if want := []string{"yes", "no", "no", "no"}; !slices.Equal(got, want) {
+	if want := []string{"yes", "no: writes stop", "no: overloaded", "no: writes stop"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// A consumer handles 10,000 records per second. Two of them suffice, but one does not.
+func TestSurvivalOfAZoneCountsTheConsumers(t *testing.T) {
+	t.Parallel()
+	const rate = "producers.p.rate=15 MB/s"
+	table := tableOf(newOption(t, "today", []string{rate}), newOption(t, "lean", []string{rate, "consumers.g.members=2"}))
+
+	got := lists.Map(table.Column("survives.zone").Cells, func(c Cell) string { return c.Text })
+	if want := []string{"yes", "yes, with lag"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
@@ -269,6 +288,14 @@ func TestPriceIsRelativeToTodayEvenWithoutItsRow(t *testing.T) {
 	}})
 	if got := table.Verdict().Headline; !strings.HasSuffix(got, "more per month than today.") {
 		t.Error(got)
+	}
+
+	for verdict, want := range map[result.Verdict]string{result.Pass: "Keep today's", result.Fail: "own setting fails"} {
+		table.SetUnlistedToday(newOption(t, "today", nil, verdict).Set)
+		got := summaryOf(table)
+		if !strings.Contains(got, want) || strings.Contains(got, "Getting there") != (verdict == result.Fail) {
+			t.Errorf("if today's verdict is %v: %s", verdict, got)
+		}
 	}
 }
 
@@ -370,7 +397,7 @@ func TestTradeOffHasTheAxesOfTheDecision(t *testing.T) {
 	cost := table.TradeOff()
 	const rounding = 1 // dollars
 	if cost.X.Name != billName || cost.Y.Name != "max(lag.time)" ||
-		!(math.Abs(cost.Tried[0].X-float64(table.Rows[1].USDPerMonth)) <= rounding) {
-		t.Errorf("a search has %s against %s, and %+v", cost.Y.Name, cost.X.Name, cost.Tried)
+		!(math.Abs(table.BillOf(&search.Tried[0])-float64(table.Rows[1].USDPerMonth)) <= rounding) {
+		t.Errorf("a search has %s against %s, and $%v", cost.Y.Name, cost.X.Name, table.BillOf(&search.Tried[0]))
 	}
 }

@@ -1,13 +1,13 @@
 package options
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
-	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 // A TradeOff holds the two figures between which the choice lies.
@@ -15,13 +15,6 @@ type TradeOff struct {
 	X, Y           *Column
 	Limit          float64 // of the objective on Y, or NaN
 	IsHigherBetter bool    // for Y
-	Tried          []TriedPoint
-}
-
-// A TriedPoint is a Trial in the units of a TradeOff.
-type TriedPoint struct {
-	X, Y   float64
-	Passes bool
 }
 
 // TradeOff returns the failed sends against the losses if the options differ in their guarantees against losses.
@@ -43,20 +36,13 @@ func (t *Table) TradeOff() *TradeOff {
 	if bill == nil || y == nil {
 		return nil
 	}
-	tradeOff := &TradeOff{X: bill, Y: y, Limit: t.limitOf(y), IsHigherBetter: y.direction == scenario.MoreIsBetter}
-	if t.Search != nil {
-		tradeOff.Tried = t.triedPoints()
-	}
-	return tradeOff
+	return &TradeOff{X: bill, Y: y, Limit: t.limitOf(y), IsHigherBetter: y.direction == scenario.MoreIsBetter}
 }
 
 func (t *Table) decidingColumn() *Column {
 	lag := t.Column("max(" + metricname.LagTime + ")")
 	if t.Search != nil {
-		if own := t.Column("max(" + metricname.LagTime + metricname.OfGroup(t.Search.Group) + ")"); own != nil {
-			return own
-		}
-		return lag
+		return cmp.Or(t.Column("max("+metricname.LagTime+metricname.OfGroup(t.Search.Group)+")"), lag)
 	}
 
 	best, bestFactor := lag, float64(largeFactor)
@@ -101,12 +87,9 @@ func (t *Table) limitOf(c *Column) float64 {
 	return slices.Min(limits)
 }
 
-// triedPoints prices each trial as the reference option with other hours for the group.
-func (t *Table) triedPoints() []TriedPoint {
+// BillOf prices a trial of the search as the reference option with other hours for the group.
+func (t *Table) BillOf(trial *Trial) float64 {
 	r := &t.Rows[t.Reference()]
 	hours := r.billedHoursOf(&r.Spec.Groups[r.Spec.GroupIndex(t.Search.Group)])
-	return lists.Map(t.Search.Tried, func(trial Trial) TriedPoint {
-		bill := float64(r.USDPerMonth) + ConsumerPrice(r.Spec, trial.ConsumerHours-hours)
-		return TriedPoint{bill, trial.PeakLag, trial.Passes}
-	})
+	return float64(r.USDPerMonth) + ConsumerPrice(r.Spec, trial.ConsumerHours-hours)
 }

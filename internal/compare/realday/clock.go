@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/formats/timeseries"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/lists"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -126,12 +127,12 @@ func (c *runClock) inferUTCOffset(run *simulatedTraffic, all []Measurements) (wa
 		add(&c.startTime, "the run")
 	}
 	// files in which a time zone is present but missing from the run's start time, or vice versa
-	var otherZone []*Measurements
+	var otherZone []Measurements
 	for i := range all {
 		if m := &all[i]; m.Times.IsWallClock {
 			add(&m.Times.ClockTime, m.fileName())
 			if c.hasExplicitStartTime && m.Times.HasZone != c.startTime.HasZone {
-				otherZone = append(otherZone, m)
+				otherZone = append(otherZone, *m)
 			}
 		}
 	}
@@ -170,12 +171,7 @@ func (c *runClock) suggestStartTime(run *simulatedTraffic, all []Measurements) (
 	}
 	// Try only shifts of 30 minutes or more, the usual minimum between time zones.
 	const quarter, minShift = 15 * time.Minute, 30 * time.Minute
-	var clocked []*Measurements
-	for i := range all {
-		if all[i].Times.IsWallClock {
-			clocked = append(clocked, &all[i])
-		}
-	}
+	clocked := lists.Filter(all, func(m Measurements) bool { return m.Times.IsWallClock })
 	later := func(offset time.Duration) *runClock {
 		shifted := *c
 		shifted.startTime.Date = 0

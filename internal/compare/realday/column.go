@@ -97,14 +97,10 @@ func (c *MeasuredColumn) concat(later MeasuredColumn) MeasuredColumn {
 // valueAt returns the column's value at the given time, or NaN within a gap or outside the column's
 // range.
 func (c *MeasuredColumn) valueAt(at time.Duration) float64 {
-	i, exact := slices.BinarySearch(c.times, at)
-	switch {
-	case exact:
-		return c.values[i]
-	case i == 0 || i == len(c.times) || c.hasGapBefore[i]:
+	if i, isExact := slices.BinarySearch(c.times, at); !isExact && i < len(c.times) && c.hasGapBefore[i] {
 		return math.NaN()
 	}
-	return c.interpolate(i, at)
+	return c.sampledSeries.valueAt(at)
 }
 
 // downsample averages the column's values over consecutive intervals of length step. The simulation

@@ -24,21 +24,15 @@ func (c *sampledSeries) interpolate(i int, when time.Duration) float64 {
 	return c.values[i-1] + share*(c.values[i]-c.values[i-1])
 }
 
-// resample returns the series evaluated at the given times, with NaN for times outside its range.
-func (c *sampledSeries) resample(at []time.Duration) sampledSeries {
-	other := sampledSeries{times: at}
-	for _, when := range at {
-		i, _ := slices.BinarySearch(c.times, when)
-		value := math.NaN()
-		if i < len(c.times) && (i > 0 || c.times[0] == when) {
-			value = c.values[i]
-			if c.times[i] != when {
-				value = c.interpolate(i, when)
-			}
-		}
-		other.values = append(other.values, value)
+// valueAt returns the series' value at a time, or NaN outside its range.
+func (c *sampledSeries) valueAt(at time.Duration) float64 {
+	switch i, isExact := slices.BinarySearch(c.times, at); {
+	case isExact:
+		return c.values[i]
+	case i > 0 && i < len(c.times):
+		return c.interpolate(i, at)
 	}
-	return other
+	return math.NaN()
 }
 
 type timeSpan struct{ from, to time.Duration }

@@ -23,7 +23,7 @@ func simulatedTrafficOf(set *result.Set, end time.Duration) simulatedTraffic {
 // trafficShapeError returns the mean squared difference between the shapes of the measured and simulated
 // traffic, ignoring their scale. It is 0 for identical shapes and infinite if they overlap too
 // little.
-func (t *simulatedTraffic) trafficShapeError(c *runClock, measured []*Measurements) float64 {
+func (t *simulatedTraffic) trafficShapeError(c *runClock, measured []Measurements) float64 {
 	const minSamples = 8
 	sum := 0.0
 	count := 0

@@ -18,34 +18,25 @@ func (s *SeriesComparison) Title() string {
 
 // RowLabel returns the label of one summary statistic of the series, such as "highest lag".
 func (s *SeriesComparison) RowLabel(r *SummaryRow) string {
-	groupSuffix := ""
+	label := map[Statistic]string{
+		StatisticTotal:   "total of " + s.Quantity.String(),
+		StatisticPeak:    "highest " + s.Quantity.names().valueNameInSentence,
+		StatisticAverage: "average " + s.Quantity.names().valueNameInSentence,
+	}[r.Statistic]
 	if s.ConsumerGroup != "" {
-		groupSuffix = " of " + s.ConsumerGroup
+		label += " of " + s.ConsumerGroup
 	}
-	value := s.Quantity.names().valueNameInSentence
-	switch r.Statistic {
-	case StatisticTotal:
-		return "total of " + s.Quantity.String() + groupSuffix
-	case StatisticPeak:
-		return "highest " + value + groupSuffix
-	case StatisticAverage:
-		return "average " + value + groupSuffix
-	}
-	return ""
+	return label
 }
 
 // FormatRowValue formats a value of a row with its unit. It rounds to four significant digits, because no
 // two real days agree more closely than that.
 func (s *SeriesComparison) FormatRowValue(r *SummaryRow, value float64) string {
-	if value > 0 {
-		digit := math.Pow(10, math.Floor(math.Log10(value))-3)
-		value = math.Round(value/digit) * digit
-	}
 	unit := s.Quantity.Unit()
 	if s.Quantity == ByteRate && r.Statistic == StatisticTotal {
 		unit = "bytes"
 	}
-	text := format.Quantity(value, unit)
+	text := format.Quantity(format.RoundSignificant(value, 4), unit)
 	if s.Quantity == RecordRate && r.Statistic == StatisticPeak {
 		text += "/s"
 	}
@@ -61,21 +52,17 @@ func (d *Comparison) FormatTime(at time.Duration) string {
 	return format.Duration(at)
 }
 
-const noDifferenceText = "the same"
-
 // DescribeDifference describes the simulated value relative to the measured one, such as "17 %
 // less".
 func (r *SummaryRow) DescribeDifference() string {
 	change := r.SimulatedValue/r.MeasuredValue - 1
 	switch {
-	case r.SimulatedValue == r.MeasuredValue:
-		return noDifferenceText
+	case r.SimulatedValue == r.MeasuredValue || math.Abs(change) < 0.0005:
+		return "the same"
 	case r.MeasuredValue == 0:
 		return "above the measured 0"
 	case change >= 1:
 		return format.Number(1+change) + " times as much"
-	case math.Abs(change) < 0.0005:
-		return noDifferenceText
 	case change > 0:
 		return format.CoarsePercent(change) + " more"
 	}

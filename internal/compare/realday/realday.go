@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios/formats/timeseries"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 const day = 24 * time.Hour
@@ -66,16 +66,6 @@ const (
 	StatisticAverage                      // time-weighted mean of the time series
 )
 
-// ValidateStartTime returns an error if startTime is neither empty nor a valid start time for a
-// run.
-func ValidateStartTime(startTime string) error {
-	_, err := timeseries.ParseClockTime(startTime)
-	if startTime == "" {
-		return nil
-	}
-	return err
-}
-
 // Compare compares a simulated result with measurements from a real cluster. startTime is the
 // wall-clock time at which the run begins, as given by the user. If it is empty, the start time
 // comes from the run's traffic trace, or is midnight if the trace has no times of day.
@@ -107,8 +97,8 @@ func Compare(set *result.Set, measured []Measurements, startTime string) (*Compa
 
 // addWarning adds a warning unless it is empty or already present.
 func (d *Comparison) addWarning(message string) {
-	if message != "" && !slices.Contains(d.Warnings, message) {
-		d.Warnings = append(d.Warnings, message)
+	if message != "" {
+		d.Warnings = lists.AppendNew(d.Warnings, message)
 	}
 }
 

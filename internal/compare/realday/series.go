@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 // minSamplesForPeaks is the number of measured values needed to trust a measured peak. If a file
@@ -26,9 +26,7 @@ func (d *Comparison) compareColumnWithSimulation(set *result.Set, c *MeasuredCol
 	all := findSeries(set, c.Quantity, c.ConsumerGroup)
 	run := combineSeries(set, c.Quantity, all)
 	series.SampleTimes = sampleTimes(set)
-	for _, at := range series.SampleTimes {
-		series.MeasuredValues = append(series.MeasuredValues, c.valueAt(at))
-	}
+	series.MeasuredValues = lists.Map(series.SampleTimes, c.valueAt)
 	spans := c.gapFreePeriods(d.OverlapStart, d.OverlapEnd)
 	measured := c.summarize(spans)
 	if run.times == nil {
@@ -47,7 +45,7 @@ func (d *Comparison) compareColumnWithSimulation(set *result.Set, c *MeasuredCol
 	simulated := run.summarize(spans)
 	// Sparse measurements miss peaks, so for fairness sample the simulated series at the same times.
 	if c.sampleInterval > 4*set.Grid.Step {
-		sampled := run.resample(c.times)
+		sampled := sampledSeries{times: c.times, values: lists.Map(c.times, run.valueAt)}
 		total := simulated.integral
 		simulated = sampled.summarize(spans)
 		simulated.integral = total
@@ -63,15 +61,8 @@ func (d *Comparison) compareColumnWithSimulation(set *result.Set, c *MeasuredCol
 }
 
 func sampleTimes(set *result.Set) []time.Duration {
-	var all []time.Duration
-	for k := range set.Grid.Count {
-		at := set.Grid.At(k)
-		if at > set.About.Duration && set.About.Duration > 0 {
-			break
-		}
-		all = append(all, at)
-	}
-	return all
+	all := lists.Map(lists.Indexes(set.Grid.Count), set.Grid.At)
+	return lists.Filter(all, func(at time.Duration) bool { return at <= set.About.Duration || set.About.Duration == 0 })
 }
 
 // findSeries returns the result's time series of the given quantity for one consumer group, or for
@@ -82,10 +73,10 @@ func findSeries(set *result.Set, kind Quantity, group string) (all []*result.Ser
 		wanted = RecordRate.names().metricName
 	}
 	for i := range set.Series {
-		name, labels := result.SplitMetricName(set.Series[i].Name)
-		labels = strings.Trim(labels, "{}") + ","
-		if name == wanted && strings.Contains(labels, "partition=") == (kind == MaxPartitionLag) &&
-			(group == "" || strings.HasPrefix(labels, "group="+group+",")) {
+		name := set.Series[i].Name
+		own, _ := result.LabelValue(name, "group")
+		_, isOfPartition := result.LabelValue(name, "partition")
+		if result.BaseName(name) == wanted && isOfPartition == (kind == MaxPartitionLag) && (group == "" || own == group) {
 			all = append(all, &set.Series[i])
 		}
 	}
@@ -94,12 +85,10 @@ func findSeries(set *result.Set, kind Quantity, group string) (all []*result.Ser
 
 // ConsumerGroups returns the names of the consumer groups in a result.
 func ConsumerGroups(set *result.Set) []string {
-	var names []string
-	for _, s := range findSeries(set, TotalLagRecords, "") {
-		_, labels := result.SplitMetricName(s.Name)
-		names = append(names, strings.TrimPrefix(strings.Trim(labels, "{}"), "group="))
-	}
-	return names
+	return lists.Map(findSeries(set, TotalLagRecords, ""), func(s *result.SeriesSummary) string {
+		name, _ := result.LabelValue(s.Name, "group")
+		return name
+	})
 }
 
 // combineSeries combines the mean values of several time series into one series, by sum or by

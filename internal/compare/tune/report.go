@@ -31,10 +31,10 @@ type Result struct {
 type Outcome struct {
 	Group string `json:"group"`
 	// Best is the row that has passed all checks. The table does not recommend it if an unrelated objective fails.
-	Best    *int          `json:"best"`
-	Object  string        `json:"object,omitempty"` // such as ScaledObject
-	Changes []Change      `json:"changes"`          // of that object
-	Tried   []TriedOption `json:"tried"`
+	Best    *int            `json:"best"`
+	Object  string          `json:"object,omitempty"` // such as ScaledObject
+	Changes []Change        `json:"changes"`          // of that object
+	Tried   []options.Trial `json:"tried"`
 
 	action      string // what to do besides changing the fields, or ""
 	hasSparePod bool   // whether the best maximum is one pod more than the partitions keep busy
@@ -47,24 +47,22 @@ type Change struct {
 	To    string `json:"to"`
 }
 
-// A TriedOption has the figures of a setting's first run, for the tuned group.
-type TriedOption struct {
-	Overrides     []string `json:"set"`
-	ConsumerHours float64  `json:"consumer_hours"`
-	PeakLag       float64  `json:"peak_lag"` // in seconds
-	Passes        bool     `json:"passes"`   // in all the runs that it got
-}
-
 // report judges the best setting of each kind, and builds their table. best is nil if none was confirmed.
 func (s *search) report(ctx context.Context, best *trial) (*Result, error) {
 	rows := s.chooseRows(progress.Silence(ctx), best)
-	in := options.Input{Today: s.spec, Search: &options.Search{Group: s.group.Name}}
-	outcome := Outcome{Group: s.group.Name, Changes: []Change{}}
+	tried := lists.Map(s.trials, func(t *trial) options.Trial {
+		return options.Trial{Overrides: s.flags(t), ConsumerHours: t.ownHours, PeakLag: t.peakLag, Passes: s.passes(t)}
+	})
+	in := options.Input{Today: s.spec, Search: &options.Search{Group: s.group.Name, Tried: tried}}
+	outcome := Outcome{Group: s.group.Name, Changes: []Change{}, Tried: tried}
 
 	// Without windows, the other rows keep the margins of the flow model.
 	skip := study.Steps{study.Windows: hasExpensiveWindows(cmp.Or(best, rows[0]).judged)}
 
 	for i, t := range rows {
+		if t.judged == nil && t.spec.Replications > freshRuns { // The row only illustrates its kind.
+			t.spec = t.spec.WithRuns(freshRuns)
+		}
 		if s.judgeWhole(progress.Merge(ctx, 1/float64(len(rows))), t, skip); s.err != nil {
 			return nil, s.err
 		}
@@ -77,15 +75,6 @@ func (s *search) report(ctx context.Context, best *trial) (*Result, error) {
 			in.Notes = append(in.Notes, o.Name+": "+describeChanges(s.changes(t))+".")
 		}
 		in.Options = append(in.Options, o)
-	}
-
-	for _, t := range s.trials {
-		passes := s.passes(t)
-		in.Search.Tried = append(
-			in.Search.Tried,
-			options.Trial{ConsumerHours: t.ownHours, PeakLag: t.peakLag, Passes: passes},
-		)
-		outcome.Tried = append(outcome.Tried, TriedOption{s.flags(t), t.ownHours, t.peakLag, passes})
 	}
 
 	if best != nil {

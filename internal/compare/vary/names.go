@@ -13,10 +13,7 @@ import (
 func VariantNames(keys []string, values [][]string) []string {
 	settings := make([][]string, len(values))
 	for k, key := range ShortKeyNames(keys) {
-		all := make([]string, len(values))
-		for i := range values {
-			all[i] = values[i][k]
-		}
+		all := lists.Map(values, func(own []string) string { return own[k] })
 		if len(keys) == 1 {
 			return ShortValueNames(all)
 		}
@@ -26,11 +23,7 @@ func VariantNames(keys []string, values [][]string) []string {
 				formatSetting(strings.Replace(key, "replication_factor", "RF", 1), name, all[i]))
 		}
 	}
-	names := make([]string, len(values))
-	for i, s := range settings {
-		names[i] = s[0] + " with " + strings.Join(s[1:], " and ")
-	}
-	return names
+	return lists.Map(settings, func(s []string) string { return s[0] + " with " + strings.Join(s[1:], " and ") })
 }
 
 // formatSetting returns KEY=NAME, where name is the short name of value. It puts braces around

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/sim/lists"
 	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
@@ -66,34 +67,22 @@ const maxValueNameLength = 26
 //   - the "kind" entry of the YAML map;
 //   - "value N".
 func ShortValueNames(all []string) []string {
-	values := slices.Clone(all)
-	for i := len(values) - 1; i > 0; i-- {
-		if slices.Contains(values[:i], values[i]) {
-			values = slices.Delete(values, i, i+1)
-		}
-	}
+	values := lists.Distinct(slices.Clone(all))
 	names := make([]string, len(values))
 	for i := range values {
 		names[i] = fmt.Sprintf("value %d", i+1)
 	}
-	for _, candidates := range [][]string{kindEntriesOfMaps(values), distinguishingEntries(values), values} {
+	for _, candidates := range [][]string{lists.Map(values, kindOfMap), distinguishingEntries(values), values} {
 		if areDistinct(candidates) && !slices.ContainsFunc(candidates, func(name string) bool {
 			return name == "" || len([]rune(name)) > maxValueNameLength
 		}) {
 			names = candidates
 		}
 	}
-	out := make([]string, len(all))
-	for i, value := range all {
-		out[i] = names[slices.Index(values, value)]
-	}
-	return out
+	return lists.Map(all, func(value string) string { return names[slices.Index(values, value)] })
 }
 
-func areDistinct(names []string) bool {
-	sorted := slices.Sorted(slices.Values(names))
-	return len(slices.Compact(sorted)) == len(names)
-}
+func areDistinct(names []string) bool { return len(lists.Distinct(slices.Clone(names))) == len(names) }
 
 // yamlMapEntries returns the "key: value" entries of a YAML flow map as written, or nil if value is not
 // a map.
@@ -103,10 +92,7 @@ func yamlMapEntries(value string) []string {
 	if !opens || !closes {
 		return nil
 	}
-	all, err := SplitValues(inner)
-	if err != nil {
-		return nil
-	}
+	all, _ := SplitValues(inner)
 	return all
 }
 
@@ -125,18 +111,12 @@ func distinguishingEntries(values []string) []string {
 	return names
 }
 
-// kindEntriesOfMaps returns the value of the "kind" key of each YAML map in values. If a map has no
-// such key, the file name in its "from" key is used.
-func kindEntriesOfMaps(values []string) []string {
-	names := make([]string, 0, len(values))
-	for _, value := range values {
-		kind := ""
-		for _, e := range yamlMapEntries(value) {
-			if key, text, _ := strings.Cut(e, ":"); key == "kind" || (key == "from" && kind == "") {
-				kind = strings.TrimSpace(text)
-			}
+// kindOfMap returns the value of the "kind" key of a YAML map, or else the file name in its "from" key.
+func kindOfMap(value string) (kind string) {
+	for _, e := range yamlMapEntries(value) {
+		if key, text, _ := strings.Cut(e, ":"); key == "kind" || (key == "from" && kind == "") {
+			kind = strings.TrimSpace(text)
 		}
-		names = append(names, kind)
 	}
-	return names
+	return kind
 }

@@ -70,28 +70,6 @@ func Expand(varyFlagValues []string) (keys []string, out []Variant, err error) {
 	return keys, out, nil
 }
 
-// AddAutoscalerSwitches handles values that switch a consumer group of spec to another kind of autoscaler. It adds the
-// overrides that the new autoscaler requires, and returns notes that describe them.
-func AddAutoscalerSwitches(spec *scenario.Spec, variants []Variant) (notes []string) {
-	for i := range variants {
-		// Put the overrides that replace an autoscaler first, so that the others modify the new one.
-		var first, rest []string
-		for _, override := range variants[i].Overrides {
-			key, value, _ := strings.Cut(override, "=")
-			changes, note := AutoscalerOverrides(spec, key, value)
-			first = append(first, changes...)
-			if len(changes) == 0 {
-				rest = append(rest, override)
-			}
-			if note != "" && !slices.Contains(notes, note) {
-				notes = append(notes, note)
-			}
-		}
-		variants[i].Overrides = append(first, rest...)
-	}
-	return notes
-}
-
 // WithSwitchesLast moves the PATH=VALUE overrides that select a client or a group protocol to the end,
 // because the parser adapts only the settings that precede such an override.
 func WithSwitchesLast(overrides []string) []string {

@@ -6,8 +6,6 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
-	"github.com/kafkasim/kafkasim/scenarios/parse"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 func TestSplitValuesRespectsBracketsAndQuotes(t *testing.T) {
@@ -64,100 +62,6 @@ func TestOptionNamesAreDistinctAndHaveNoCommas(t *testing.T) {
 	want := "a.RF=2 with b.RF=3 and autoscaler.max=8"
 	if got != want {
 		t.Errorf("%q, want %q", got, want)
-	}
-}
-
-// scenarioWithGroup returns a scenario with one consumer group, whose consumers each process 2,500
-// records per second.
-func scenarioWithGroup(t *testing.T, groupConfig string) *scenario.Spec {
-	t.Helper()
-	spec, problems := parse.Scenario("s.yaml", []byte(`scenario: s
-duration: 1 h
-cluster: {brokers: 3}
-topics: [{name: t, partitions: 40, replication_factor: 3}]
-producers: [{name: p, topic: t, rate: 100/s, record_size: 1 KiB}]
-consumers: [{group: g, topics: [t], processing: {time: 0.4 ms}, `+groupConfig+`}]
-`), parse.Options{})
-	if len(problems) > 0 {
-		t.Fatal(problems)
-	}
-	return spec
-}
-
-// When the autoscaler kind changes, settings that both kinds support must be kept. All other
-// settings take the new kind's defaults.
-func TestSwitchingAutoscalerKindKeepsSharedSettings(t *testing.T) {
-	t.Parallel()
-	for _, c := range []struct{ groupConfig, kind, want string }{
-		{
-			"autoscaler: {kind: keda, lag_threshold: 900, max: 30}",
-			"target_tracking",
-			"{kind: target_tracking, min: 1, max: 30, metric: lag, target: 900}",
-		},
-		{
-			"autoscaler: {kind: target_tracking, metric: lag, target: 900, max: 30, interval: 1 min}",
-			"keda",
-			"{kind: keda, min: 1, max: 30, interval: 60 s, lag_threshold: 900}",
-		},
-		{
-			"autoscaler: {kind: target_tracking, metric: cpu, target: 60 %, max: 30}",
-			"keda",
-			"{kind: keda, min: 1, max: 30}",
-		},
-		{
-			"autoscaler: {kind: target_tracking, metric: cpu, target: 60 %, max: 30}",
-			"threshold",
-			"{kind: threshold, min: 1, max: 30, metric: cpu, scale_up_above: 60 %, scale_down_below: 30 %}",
-		},
-		{"autoscaler: {kind: keda, max: 30}", "fixed", "{kind: fixed, min: 30}"},
-		{
-			"autoscaler: {kind: keda, max: 30, triggers: [{topic: t, lag_threshold: 500}]}",
-			"hpa",
-			"{kind: hpa, min: 1, max: 30, metric: lag, target: 500}",
-		},
-		{"members: 6", "fixed", "{kind: fixed, min: 6}"},
-		{"startup: 20 s, autoscaler: {kind: keda, max: 30}", "fixed", "{kind: fixed, min: 30}"},
-		{
-			"autoscaler: {kind: keda, max: 30, startup: 20 s}",
-			"target_tracking",
-			"{kind: target_tracking, min: 1, max: 30, metric: lag, target: 10}",
-		},
-		{
-			"members: 6",
-			"target_tracking",
-			"{kind: target_tracking, min: 1, max: 40, metric: records_per_second, target: 1750/s}",
-		},
-	} {
-		changes, note := AutoscalerOverrides(scenarioWithGroup(t, c.groupConfig), "consumers.g.autoscaler.kind", c.kind)
-		last := "consumers.g.autoscaler=" + c.want
-		if len(changes) == 0 || changes[len(changes)-1] != last || !strings.Contains(note, c.want) {
-			t.Errorf("%s becomes %q (%s), want %s", c.groupConfig, changes, note, last)
-			continue
-		}
-		var sets []scenario.Override
-		for _, change := range changes {
-			o, err := parse.OverrideFlag(change)
-			if err != nil {
-				t.Fatal(err)
-			}
-			sets = append(sets, o)
-		}
-		_, problems := parse.Scenario(
-			"s.yaml",
-			[]byte(scenarioWithGroup(t, c.groupConfig).Text),
-			parse.Options{Overrides: sets},
-		)
-		if len(problems) > 0 {
-			t.Errorf("%s is no scenario: %v", c.want, problems)
-		}
-	}
-	keda := scenarioWithGroup(t, "autoscaler: {kind: keda, lag_threshold: 900, max: 30}")
-	for key, value := range map[string]string{
-		"consumers.g.autoscaler.kind": "keda", "consumers.g.members": "3", "consumers.h.autoscaler.kind": "fixed",
-	} {
-		if changes, note := AutoscalerOverrides(keda, key, value); changes != nil || note != "" {
-			t.Errorf("%s=%s becomes %q", key, value, changes)
-		}
 	}
 }
 

@@ -12,42 +12,59 @@ import (
 
 // Capacity holds the figures of a cluster's report that `kafkasim compare` shows. Each is NaN if it does not apply.
 type Capacity struct {
-	// SurvivesBroker and SurvivesZone are 1 if writes continue and the other brokers carry the peak, and 0 if not.
-	SurvivesBroker, SurvivesZone float64
-	// Growth is the multiple of the load at the first limit. GrowthOfBrokers leaves out the limits of the clients.
+	Broker, Zone Survival // of their loss at the peak
+	// Growth is the multiple of the load at FirstLimit. GrowthOfBrokers leaves out the limits of the clients.
 	Growth, GrowthOfBrokers float64
+	FirstLimit              string  // a noun phrase, or "" if it is unknown
 	RebuildSeconds          float64 // infinite if the peak leaves no bandwidth
 }
+
+// Survival is the outcome of a failure. Better outcomes are higher.
+type Survival uint8
+
+// The values of Survival.
+const (
+	UnknownSurvival Survival = iota
+	StopsWrites
+	OverloadsBrokers
+	Survives
+)
 
 // Capacity returns the main figures of the cluster.
 func (c *Cluster) Capacity() *Capacity {
 	d := &c.PlanningRequest.Demand
 	limits := c.assess().Limits
 	figures := &Capacity{
-		SurvivesBroker:  c.survives(sizing.BrokerLost, guarantee.BrokerOutageTolerance),
-		SurvivesZone:    math.NaN(),
+		Broker:          c.survival(sizing.BrokerLost, guarantee.BrokerOutageTolerance),
 		Growth:          limits[0].Traffic,
 		GrowthOfBrokers: firstClusterLimit(limits).Traffic,
+		FirstLimit:      limits[0].Name,
 		RebuildSeconds:  math.NaN(),
 	}
-	if len(c.Spec.Clusters[0].Racks()) > 1 {
-		figures.SurvivesZone = c.survives(sizing.ZoneLost, guarantee.RackOutageTolerance)
+	if racks := c.Spec.Clusters[0].Racks(); len(racks) > 1 {
+		figures.Zone = c.survival(sizing.ZoneLost, guarantee.RackOutageTolerance)
+	} else if racks[0] != "" {
+		figures.Zone = StopsWrites
 	}
 	if d.ReplicationFactor > 1 && !c.BrokerCapacity.HasManagedStorage {
 		figures.RebuildSeconds = secondsOf(d.EstimateBrokerReplacement(c.BrokerCapacity, c.brokerCount()))
 	}
 
-	if c.BrokerCapacity.IsShared(sizing.DiskThroughput) { // Containers on one machine stand in for unknown hardware.
+	if !c.hasKnownHardware() {
 		figures.Growth, figures.GrowthOfBrokers, figures.RebuildSeconds = math.NaN(), math.NaN(), math.NaN()
+		figures.FirstLimit = ""
 	}
 	return figures
 }
 
-// survives returns 1 if `plan --cluster --survive` passes the brokers for a failure, and the writes continue.
-func (c *Cluster) survives(failure sizing.ClusterState, guaranteeKind string) float64 {
+// hasKnownHardware is false for containers on one machine, which stand in for unknown hardware.
+func (c *Cluster) hasKnownHardware() bool { return !c.BrokerCapacity.IsShared(sizing.DiskThroughput) }
+
+// survival returns Survives if the writes continue, and `plan --cluster --survive` passes the brokers for a failure.
+func (c *Cluster) survival(failure sizing.ClusterState, guaranteeKind string) Survival {
 	stopsWrites := func(g guarantee.Guarantee) bool { return g.Kind == guaranteeKind && g.Level < 1 }
 	if slices.ContainsFunc(guarantee.ForScenario(c.Spec), stopsWrites) {
-		return 0
+		return StopsWrites
 	}
 
 	request := *c.PlanningRequest
@@ -57,9 +74,9 @@ func (c *Cluster) survives(failure sizing.ClusterState, guaranteeKind string) fl
 		tested = &Cluster{Spec: c.Spec, PlanningRequest: &request, BrokerCapacity: c.BrokerCapacity}
 	}
 	if firstClusterLimit(tested.assess().Limits).Traffic < 1 || isOverloadedByFailure(new(tested.tightestUsage())) {
-		return 0
+		return OverloadsBrokers
 	}
-	return 1
+	return Survives
 }
 
 // Lowest returns the worse of each figure of two clusters, or nil if either is nil.
@@ -67,18 +84,20 @@ func (a *Capacity) Lowest(b *Capacity) *Capacity {
 	if a == nil || b == nil {
 		return nil
 	}
-	return &Capacity{
-		SurvivesBroker:  min(a.SurvivesBroker, b.SurvivesBroker),
-		SurvivesZone:    min(a.SurvivesZone, b.SurvivesZone),
-		Growth:          min(a.Growth, b.Growth),
-		GrowthOfBrokers: min(a.GrowthOfBrokers, b.GrowthOfBrokers),
-		RebuildSeconds:  max(a.RebuildSeconds, b.RebuildSeconds),
+	lowest := *a
+	if b.Growth < a.Growth {
+		lowest = *b
 	}
+	lowest.Broker = min(a.Broker, b.Broker)
+	lowest.Zone = min(a.Zone, b.Zone)
+	lowest.GrowthOfBrokers = min(a.GrowthOfBrokers, b.GrowthOfBrokers)
+	lowest.RebuildSeconds = max(a.RebuildSeconds, b.RebuildSeconds)
+	return &lowest
 }
 
-// A Move is the reassignment of partitions to another number of brokers.
+// A Move is the reassignment of partitions to another number of brokers, or to more replicas.
 type Move struct {
-	sizing.ReassignmentEstimate
+	sizing.ReassignmentEstimate // zero if the hardware is unknown
 
 	AddedBrokers    int // negative if brokers are removed
 	Bytes           float64
@@ -88,7 +107,13 @@ type Move struct {
 }
 
 // Seconds returns the duration of the move, which is infinite if the peak leaves no bandwidth.
-func (m *Move) Seconds() float64 { return secondsOf(m.ReassignmentEstimate) }
+// It is NaN if the hardware is unknown.
+func (m *Move) Seconds() float64 {
+	if m.Duration == 0 && m.Bytes > 0 {
+		return math.NaN()
+	}
+	return secondsOf(m.ReassignmentEstimate)
+}
 
 func secondsOf(e sizing.ReassignmentEstimate) float64 {
 	if e.Duration == scenario.Forever {
@@ -97,25 +122,29 @@ func secondsOf(e sizing.ReassignmentEstimate) float64 {
 	return e.Duration.Seconds()
 }
 
-// MoveTo returns the move of the cluster's data to the brokers of another. If their hardware differs, the data moves
-// on the faster one.
+// MoveTo returns the move of the cluster's data to the brokers of another, or nil if there is none. If their hardware
+// differs, the data moves on the faster one.
 func (c *Cluster) MoveTo(after *Cluster, quotas sizing.Quotas) *Move {
-	d := &c.PlanningRequest.Demand
-	from, to := c.brokerCount(), after.brokerCount()
-	m := &Move{AddedBrokers: to - from, NeedsNewCluster: to < from && !quotas.CanRemoveBrokers}
+	d, is := &c.PlanningRequest.Demand, &after.PlanningRequest.Demand
+	r := sizing.Resize{From: c.brokerCount(), To: after.brokerCount(), FormerReplicationFactor: d.ReplicationFactor}
+	if r.From == r.To && !after.hasMoreReplicasThan(c) {
+		return nil
+	}
+	m := &Move{AddedBrokers: r.To - r.From, NeedsNewCluster: r.To < r.From && !quotas.CanRemoveBrokers}
 	if c.BrokerCapacity.HasManagedStorage {
 		return m
 	}
 
 	// New replicas must be copied too, and data that the other version does not keep need not be.
-	if is := &after.PlanningRequest.Demand; is.ReplicationFactor != d.ReplicationFactor ||
-		is.BytesMovedByResize(from, to) < d.BytesMovedByResize(from, to) {
+	if is.ReplicationFactor != d.ReplicationFactor || is.RetainedBytes < d.RetainedBytes {
 		d = is
 	}
 
-	m.Bytes = d.BytesMovedByResize(from, to)
-	m.ReassignmentEstimate = d.EstimateResize(c.BrokerCapacity, from, to)
-	if other := d.EstimateResize(after.BrokerCapacity, from, to); other.Duration < m.Duration {
+	m.Bytes = d.BytesMovedBy(r)
+	if c.hasKnownHardware() {
+		m.ReassignmentEstimate = d.EstimateResize(c.BrokerCapacity, r)
+	}
+	if other := d.EstimateResize(after.BrokerCapacity, r); after.hasKnownHardware() && other.Duration < m.Duration {
 		m.ReassignmentEstimate = other
 		m.IsOnNewHardware = true
 	}
@@ -123,4 +152,12 @@ func (c *Cluster) MoveTo(after *Cluster, quotas sizing.Quotas) *Move {
 		m.LargerDisk = after.BrokerCapacity.DiskSize
 	}
 	return m
+}
+
+func (c *Cluster) hasMoreReplicasThan(other *Cluster) bool {
+	return slices.ContainsFunc(c.Spec.Topics, func(is scenario.Topic) bool {
+		return slices.ContainsFunc(other.Spec.Topics, func(was scenario.Topic) bool {
+			return was.Name == is.Name && was.ReplicationFactor < is.ReplicationFactor
+		})
+	})
 }
