@@ -3,6 +3,7 @@ package tune
 import (
 	"cmp"
 	"context"
+	"math"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/internal/study"
@@ -10,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/lists"
 	"github.com/kafkasim/kafkasim/sim/progress"
 )
 
@@ -28,7 +30,8 @@ const (
 // confirm reports whether a trial passes with more traffic, with fresh seeds, and in the whole scenario.
 func (s *search) confirm(ctx context.Context, t *trial) bool {
 	const shareOfCheck = 1.0 / (freshSeeds + 2)
-	heavy := s.judge(progress.Merge(ctx, shareOfCheck), s.withMoreTraffic(t), study.FurtherAnalyses())
+	skip := study.FurtherAnalyses()
+	heavy := s.judge(progress.Merge(ctx, shareOfCheck), s.withMoreTraffic(t), skip)
 	if heavy == nil {
 		return false
 	}
@@ -37,7 +40,6 @@ func (s *search) confirm(ctx context.Context, t *trial) bool {
 		return false
 	}
 
-	skip := study.FurtherAnalyses()
 	skip[study.Windows] = hasExpensiveWindows(heavy)
 	t.usual = t.usual[:1] // The others are among the runs of the first fresh seed.
 	for seed := range uint64(freshSeeds) {
@@ -58,6 +60,9 @@ func (s *search) confirm(ctx context.Context, t *trial) bool {
 
 	whole := s.judgeWhole(progress.Merge(ctx, shareOfCheck), t, study.Steps{})
 	t.isConfirmed = whole != nil && !s.rejects(t, s.verdictsOnGroup(whole), isUnconfirmed)
+	if t.isConfirmed {
+		t.hours = s.hoursIn(whole)
+	}
 	return t.isConfirmed
 }
 
@@ -76,19 +81,44 @@ func (s *search) keepsUp(ctx context.Context, t *trial) bool {
 	return t.objection == ""
 }
 
-// rejects reports whether a trial's runs or verdicts rule it out. If only the verdicts do, single runs lack an effect,
-// such as that of a window. The remaining trials then need more room too.
+// rejects reports whether a trial's runs or verdicts rule it out.
 func (s *search) rejects(t *trial, verdicts []result.ObjectiveResult, objection string) bool {
-	const step = 0.85 // Three steps cover the flow model's margin for the lag during a fault.
 	if !slices.ContainsFunc(verdicts, isUnmet) {
 		return !s.passes(t)
 	}
 
 	if s.passes(t) {
-		s.allowedUsage = step * max(t.usage(), step*s.allowedUsage)
+		s.avoidSettingsLike(t)
 	}
 	t.objection = objection
 	return true
+}
+
+// A caution keeps the search from settings like those that passed their single runs, but not their verdicts.
+type caution struct {
+	allowedUsage float64           // of the tightest limit
+	leastHours   map[*kind]float64 // 0 for a kind without such a rejection
+}
+
+func noCaution() caution { return caution{1, map[*kind]float64{}} }
+
+// avoidSettingsLike is for a trial that was rejected for an effect that single runs lack, such as that of a window.
+//
+// Near a limit, a small effect explains that, and all settings need more room. Far from it, the cause is the way in which
+// this kind scales, such as too few pods at the peak. A lower lag is then no remedy, but more pods are.
+func (s *search) avoidSettingsLike(t *trial) {
+	const (
+		usageStep = 0.85
+		nearLimit = usageStep * usageStep * usageStep // This covers the flow model's margin for the lag during a fault.
+		costStep  = 1.04                              // It compounds, so that a few attempts reach any cost.
+	)
+	if t.usage() >= nearLimit {
+		s.allowedUsage = min(s.allowedUsage, usageStep*t.usage())
+		return
+	}
+
+	rejected := lists.Filter(s.trialsOf(t.kind), func(other *trial) bool { return other.objection != "" })
+	s.leastHours[t.kind] = t.hours * math.Pow(costStep, float64(1+len(rejected)))
 }
 
 // isUnmet reports whether a verdict speaks against a setting. No setting can replace a guessed rate or add runs.

@@ -16,9 +16,9 @@ import (
 )
 
 const (
-	// The exploration has at least this budget, which takes about 15 CPU seconds. The steps of a lagging group are
-	// faster than their work suggests, so each run is also charged a fixed amount.
-	minBudget  = 46 * work.PerCPUSecond
+	// The exploration has at least this budget, which takes about half of the 30 CPU seconds that a search should take.
+	// The steps of a lagging group are faster than their work suggests, so each run is also charged a fixed amount.
+	minBudget  = 35 * work.PerCPUSecond
 	workPerRun = work.PerCPUSecond / 10
 
 	startingCount  = 10 // settings of each kind before the first generation
@@ -43,8 +43,7 @@ type search struct {
 	kinds     []*kind
 	trials    []*trial // in the order of their first runs
 	bySetting map[setting]*trial
-	// allowedUsage starts at 1. It falls if the verdicts turn out to need more room than single runs suggest.
-	allowedUsage float64
+	caution
 
 	budget, spent work.Units
 	meter         work.Meter
@@ -53,8 +52,10 @@ type search struct {
 
 func (s *search) usedShare() float64 { return float64(s.spent) / float64(s.budget) }
 
+// passes reports whether a trial can still be recommended. The rejections of other settings do not count against today's.
 func (s *search) passes(t *trial) bool {
-	return t.isConfirmed || (t.objection == "" && t.usage() <= s.allowedUsage)
+	isCautious := t.usage() <= s.allowedUsage && t.hours >= s.leastHours[t.kind]
+	return t.isConfirmed || (t.objection == "" && (isCautious || (t.setting == s.today && t.usage() <= 1)))
 }
 
 // merit is the cost of a trial, with a penalty for missing an objective. The penalty is mild, because the cheapest
@@ -240,9 +241,15 @@ func (s *search) priority(k *kind) float64 {
 	return s.prospect(all) * (1 + weightOfWork*spent/float64(s.budget))
 }
 
-// hasConverged reports whether the last generations of a kind have gained less than 1 %.
+// hasConverged reports whether the last generations of a kind have gained less than 1 %. A kind that scales on its load
+// does not oscillate, so its cost is smooth and a few generations suffice to tell.
 func (s *search) hasConverged(k *kind) bool {
-	const recent, gain = 8 * generationSize, 1.01
+	const gain = 1.01
+	recent := 3 * generationSize
+	if k.scalesOnLag() {
+		recent = 8 * generationSize
+	}
+
 	all := s.trialsOf(k)
 	return len(all) > startingCount+recent && s.prospect(all[:len(all)-recent]) < gain*s.prospect(all)
 }

@@ -53,7 +53,7 @@ func judge(t *testing.T, spec *scenario.Spec, o study.Options) *result.Set {
 // cheapest of 500 settings that passes the same checks.
 func TestSearchAgainstGrid(t *testing.T) {
 	effort.MeasureOnce(t)
-	for _, name := range []string{"newsletter", "cpu", "imported", "one-broker", "share", "two-topics"} {
+	for _, name := range []string{"newsletter", "cpu", "fully-loaded", "imported", "one-broker", "share", "two-topics"} {
 		t.Run(name, func(t *testing.T) {
 			spec, group := load(t, name)
 			o := newTestOptions(2)
@@ -115,7 +115,7 @@ func searchGrid(t *testing.T, s *search, hours float64) *trial {
 	cheaper := lists.Filter(s.trials, func(x *trial) bool { return x.hours < hours })
 	slices.SortStableFunc(cheaper, func(a, b *trial) int { return cmp.Compare(a.hours, b.hours) })
 	for _, x := range cheaper {
-		s.allowedUsage = 1
+		s.caution = noCaution()
 		if s.screen(t.Context(), []*trial{x}, screeningRuns) != nil && s.confirm(t.Context(), x) {
 			return x
 		}

@@ -34,8 +34,10 @@ type trial struct {
 	// tolerance is the HPA's, if the setting needs a lower one than today's to reach its maximum. Otherwise it is "".
 	tolerance string
 
+	// hours is the mean of the affected groups at the usual traffic. Those of an oscillating autoscaler vary by run.
+	hours float64
+
 	// These are from the first run.
-	hours      float64 // of all affected groups
 	rebalances float64
 	ownHours   float64 // of the tuned group
 	peakLag    float64 // in seconds
@@ -158,6 +160,7 @@ func (s *search) addRun(ctx context.Context, trials ...*trial) {
 			t.heavy = append(t.heavy, s.usagesIn(set)...)
 		default:
 			t.usual = append(t.usual, s.usagesIn(set)...)
+			t.hours += (s.hoursIn(set) - t.hours) / float64(len(t.usual))
 		}
 		s.record(t, sets[i])
 	}
@@ -174,10 +177,17 @@ func (s *search) record(t *trial, set *result.Set) {
 	}
 
 	own := metricname.OfGroup(s.group.Name)
-	t.hours = set.MeanOrZero(metricname.ConsumersTime) / time.Hour.Seconds()
 	t.rebalances = set.MeanOrZero(metricname.Rebalances)
 	t.ownHours = set.MeanOrZero(metricname.ConsumersTime+own) / time.Hour.Seconds()
 	t.peakLag = set.MaxOrZero(metricname.LagTime + own)
+}
+
+// hoursIn returns the consumer-hours per run of the groups that the tuned group affects.
+func (s *search) hoursIn(set *result.Set) float64 {
+	affected := lists.Filter(s.spec.Groups, func(g scenario.Group) bool { return isAffected(s.spec, s.group, &g) })
+	return lists.Sum(affected, func(g scenario.Group) float64 {
+		return set.MeanOrZero(metricname.ConsumersTime+metricname.OfGroup(g.Name)) / time.Hour.Seconds()
+	})
 }
 
 // usagesIn returns the highest ratio of a figure to its limit for each of a result's own runs. The figures get the flow

@@ -74,10 +74,8 @@ func Check(spec *scenario.Spec, group, model string) error {
 func limitsOf(spec *scenario.Spec) (limits []rerun.Limit) {
 	for i := range spec.Objectives {
 		limit, isLimit := rerun.LimitOf(&spec.Objectives[i])
-		if metrics, _ := objectives.HarmMetrics(
-			&spec.Objectives[i],
-		); isLimit &&
-			slices.Contains(metrics, limit.Metric) {
+		metrics, _ := objectives.HarmMetrics(&spec.Objectives[i])
+		if isLimit && slices.Contains(metrics, limit.Metric) {
 			limits = append(limits, limit)
 		}
 	}
@@ -101,33 +99,45 @@ func newSearch(spec *scenario.Spec, today *result.Set, group string, o study.Opt
 		model: models.Options{
 			Plane: modelname.Flow, Workers: cmp.Or(o.Model.Workers, runtime.GOMAXPROCS(0)), Cache: o.Model.Cache,
 		},
-		limits:       limitsOf(narrow(spec, group)),
-		random:       rng.New(spec.Seed, "tune", "mutations"),
-		bySetting:    map[setting]*trial{},
-		allowedUsage: 1,
-		budget:       max(minBudget, budgetFactor*todaysWork),
+		limits:    limitsOf(narrow(spec, group)),
+		random:    rng.New(spec.Seed, "tune", "mutations"),
+		bySetting: map[setting]*trial{},
+		caution:   noCaution(),
+		budget:    max(minBudget, budgetFactor*todaysWork),
 	}
 }
 
 // run returns the best trial that passes all checks, or nil.
 func (s *search) run(ctx context.Context) *trial {
 	s.explore(progress.BeginSearch(ctx, "trying settings"))
-	s.bySetting[s.today].judged = s.todaysSet
-
-	ctx = progress.BeginSearch(ctx, "confirming the best")
-	best := s.confirmCheapest(ctx)
-
-	// The rejections of other settings are no reason to pay more than today.
-	s.allowedUsage = 1
-	today := s.bySetting[s.today]
-	isCheaper := best == nil || today.hours < best.hours
-	if isCheaper && s.err == nil && s.passes(today) && s.confirm(progress.NextPart(ctx), today) {
-		return today
-	}
-	return best
+	return s.confirmBest(progress.BeginSearch(ctx, "confirming the best"))
 }
 
-// confirmCheapest returns the first trial that is confirmed, starting at the cheapest, or nil.
+// confirmBest returns the cheapest trial that is confirmed, or nil. It never costs more than today's, if that passes.
+func (s *search) confirmBest(ctx context.Context) *trial {
+	today := s.bySetting[s.today]
+	today.judged = s.todaysSet
+	best := s.confirmCheapest(ctx)
+
+	// The rejections may have asked for more room than any setting has.
+	s.caution = noCaution()
+	today.hours = s.hoursIn(s.todaysSet)
+	isConfirmed := func(t *trial) bool {
+		return t != nil && s.err == nil && (t.isConfirmed || (s.passes(t) && s.confirm(progress.NextPart(ctx), t)))
+	}
+	if (best == nil || today.hours <= best.hours*nearlyEqual) && isConfirmed(today) {
+		return today
+	}
+	if best == nil {
+		best = s.closest(lists.Filter(s.trials, s.passes))
+	}
+	if isConfirmed(best) {
+		return best
+	}
+	return nil
+}
+
+// confirmCheapest returns the first trial that is confirmed within a few attempts, starting at the cheapest, or nil.
 func (s *search) confirmCheapest(ctx context.Context) *trial {
 	const attempts = 6
 	for range attempts {
@@ -139,13 +149,6 @@ func (s *search) confirmCheapest(ctx context.Context) *trial {
 			return best
 		}
 		s.breed(progress.Silence(ctx), best.kind)
-	}
-
-	// The rejections may have asked for more room than any setting has.
-	s.allowedUsage = 1
-	safest := s.closest(lists.Filter(s.trials, s.passes))
-	if safest != nil && s.err == nil && s.confirm(progress.NextPart(ctx), safest) {
-		return safest
 	}
 	return nil
 }

@@ -212,12 +212,54 @@ func TestSparePodIsALastResort(t *testing.T) {
 
 func TestFewerRebalancesWinOnlyAtNearlyEqualCost(t *testing.T) {
 	t.Parallel()
-	s := &search{space: new(space), allowedUsage: 1}
+	s := &search{space: new(space), caution: noCaution()}
 	passing := func(hours, rebalances float64) *trial {
 		return &trial{kind: new(kind), hours: hours, rebalances: rebalances, usual: []float64{0.5}}
 	}
 	trials := []*trial{passing(100, 500), passing(101, 40), passing(110, 0)}
 	if got := s.choose(trials); got != trials[1] {
 		t.Errorf("chose %v hours", got.hours)
+	}
+}
+
+// A group that is fully loaded at the peak is rejected by chance, however low its lag is.
+func TestRejectionFarFromTheLimitAffectsOnlyCheapSettingsOfItsKind(t *testing.T) {
+	t.Parallel()
+	onLag, onRate := new(kind), new(kind)
+	tried := func(k *kind, hours, usage float64) *trial {
+		return &trial{kind: k, hours: hours, usual: []float64{usage}}
+	}
+	s := &search{space: new(space), caution: noCaution(), trials: []*trial{
+		tried(onLag, 240, 0.3), tried(onLag, 245, 0.2), tried(onLag, 252, 0.5), tried(onLag, 262, 0.1),
+		tried(onRate, 265, 0.9), tried(onRate, 280, 0.8), tried(onRate, 300, 0.7), tried(onLag, 333, 0.1),
+	}}
+	s.trials[1].rebalances = 1
+
+	var order []float64
+	for range 4 {
+		next := s.choose(s.trials)
+		order = append(order, next.hours)
+		s.rejects(next, []result.ObjectiveResult{{Verdict: result.Inconclusive}}, isUnconfirmed)
+	}
+	if want := []float64{240, 252, 265, 300}; !slices.Equal(order, want) {
+		t.Errorf("the attempts cost %v hours, want %v", order, want)
+	}
+}
+
+func TestUnluckyFirstRunDoesNotCountAgainstToday(t *testing.T) {
+	t.Parallel()
+	spec, group := load(t, "small", "duration=5 min", "producers.api.rate=5/s", "consumers.tuned.members=2")
+	o := newTestOptions(1)
+	o.Model.Plane = "flow"
+	s := newSearch(spec, judge(t, spec, o), group, o)
+	s.kinds = []*kind{s.today.kind}
+
+	larger := s.today
+	larger.values[minimum] = 3
+	tried := s.try(t.Context(), s.today, larger)
+	tried[0].hours = 100
+
+	if best := s.confirmBest(t.Context()); best != tried[0] || !tried[1].isConfirmed {
+		t.Errorf("the best is %+v; error: %v", best, s.err)
 	}
 }
