@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"io"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -233,11 +232,8 @@ func (s *session) compareResults(ctx context.Context, names []string, o *compare
 		FailOnRegression:  o.regressionThreshold != "",
 		TolerancePercent:  percent,
 	})
-	if errors.Is(err, compare.ErrNoMetric) {
+	if err != nil { // Only the flags can be wrong.
 		return usageError(err)
-	}
-	if err != nil {
-		return err
 	}
 
 	pair := make([]options.Option, len(sides))
@@ -247,18 +243,16 @@ func (s *session) compareResults(ctx context.Context, names []string, o *compare
 		pair[i].Overrides = sides[i].Overrides[min(len(o.overrides), len(sides[i].Overrides)):]
 	}
 	t := options.NewTable(options.Input{Options: pair})
-	writeJSON := func(w io.Writer) error {
-		return compare.WriteJSON(w, "comparison", struct {
-			*compare.Comparison
+	data := struct {
+		*compare.Comparison
 
-			Warnings    []string         `json:"warnings"`
-			Doubts      []string         `json:"doubts,omitempty"`
-			Columns     []options.Column `json:"columns"`
-			Options     []options.Row    `json:"options"`
-			Recommended *int             `json:"recommended"`
-		}{c, append(slices.Clip(t.Warnings), c.Warnings...), t.ScenarioWarnings, t.Columns, t.Rows, t.Recommended})
-	}
-	if err := o.writeOutputs(s, comparepage.PairReport(t, c), writeJSON); err != nil {
+		Warnings    []string         `json:"warnings"`
+		Doubts      []string         `json:"doubts,omitempty"`
+		Columns     []options.Column `json:"columns"`
+		Options     []options.Row    `json:"options"`
+		Recommended *int             `json:"recommended"`
+	}{c, append(slices.Clip(t.Warnings), c.Warnings...), t.ScenarioWarnings, t.Columns, t.Rows, t.Recommended}
+	if err := o.writeOutputs(s, comparepage.PairReport(t, c), data); err != nil {
 		return err
 	}
 	return silentExitError(c.ExitCode())
@@ -280,15 +274,17 @@ func (s *session) compareFiles(ctx context.Context, names []string, o *compareOp
 	}
 
 	t := options.NewTable(options.Input{Options: all})
-	return o.writeOutputs(s, comparepage.Report(t), t.WriteJSON)
+	return o.writeOutputs(s, comparepage.Report(t), t)
 }
 
 func (o *compareOptions) createOutputs(s *session) error {
 	return s.reserveOutputs(o.formatPaths, o.report)
 }
 
-func (o *compareOptions) writeOutputs(s *session, page *render.Document, writeJSON func(io.Writer) error) error {
-	writers := formatWriters{writeJSON: writeJSON, writeMarkdown: page.WriteMarkdown, writeTable: page.WriteTerminal}
+func (o *compareOptions) writeOutputs(s *session, page *render.Document, data any) error {
+	writers := formatWriters{
+		writeJSON: compare.JSONWriter(data), writeMarkdown: page.WriteMarkdown, writeTable: page.WriteTerminal,
+	}
 	return errors.Join(o.report.write(s, o.quiet, page.WriteHTML), s.writeFormats(o.formatPaths, writers))
 }
 

@@ -9,6 +9,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/compare/comparepage"
 	"github.com/kafkasim/kafkasim/internal/compare/realday"
+	"github.com/kafkasim/kafkasim/internal/compare/vary"
+	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/scenarios/formats/timeseries"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/lists"
@@ -37,9 +39,13 @@ func (s *session) compareWithMeasuredDay(ctx context.Context, name string, o *co
 	}
 
 	if spec := simulated.spec; spec != nil {
-		if simulated.Set, err = s.simulateFigures(ctx, spec, spec.Name, o); err != nil {
+		options := study.Options{Skip: study.FurtherAnalyses()}
+		options.Skip[study.Windows] = true // The comparison shows no verdicts.
+		judged, err := s.judgeVariants(ctx, []vary.Variant{{Label: spec.Name, Spec: spec}}, options, o)
+		if err != nil {
 			return err
 		}
+		simulated.Set = judged[0].Set
 	}
 	d, err := realday.Compare(simulated.Set, measured, o.startTime)
 	if err != nil {

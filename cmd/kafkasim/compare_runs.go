@@ -2,12 +2,10 @@ package main
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/kafkasim/kafkasim/internal/compare/vary"
 	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -65,29 +63,17 @@ func (s *session) judgeVariants(
 	ctx context.Context, variants []vary.Variant, options study.Options, o *compareOptions,
 ) ([]*study.Result, error) {
 	options.Model = o.model()
-	options.Skip[study.Windows] = study.IsModelFixed(o.modelName) && !o.isModelAutomatic
+	options.Skip[study.Windows] = options.Skip[study.Windows] || o.skipsWindows()
 	judge := func(spec *scenario.Spec, label string, options study.Options) (*study.Result, error) {
 		return s.judgeDespiteFailure(ctx, spec, options, s.newProgressDisplay(spec, o.quiet).named(label))
 	}
 	return vary.Judge(variants, options, judge)
 }
 
-// simulateFigures simulates a scenario for a comparison that shows no verdicts.
-func (s *session) simulateFigures(
-	ctx context.Context, spec *scenario.Spec, label string, o *compareOptions,
-) (*result.Set, error) {
-	p := s.newProgressDisplay(spec, o.quiet).named(label)
-	ctx, stop := p.start(ctx)
-	defer stop()
-	defer p.endRuns()
-
-	set, err := s.simulate.WithAlerts(loadAlerts)(ctx, spec, s.modelOptions(o.model(), p))
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", spec.Name, err)
-	}
-	return set, nil
-}
-
 func (o *compareOptions) model() models.Options {
 	return models.Options{Plane: o.modelName, Workers: o.parallelism, RefinesFailedSends: o.regressionThreshold != ""}
+}
+
+func (o *compareOptions) skipsWindows() bool {
+	return study.IsModelFixed(o.modelName) && !o.isModelAutomatic
 }

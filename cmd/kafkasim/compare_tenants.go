@@ -3,9 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
-	"io"
 
-	"github.com/kafkasim/kafkasim/internal/compare"
 	"github.com/kafkasim/kafkasim/internal/compare/comparepage"
 	"github.com/kafkasim/kafkasim/internal/compare/options"
 	"github.com/kafkasim/kafkasim/internal/compare/tenants"
@@ -66,14 +64,11 @@ func (s *session) compareTenants(ctx context.Context, name string, o *compareOpt
 	t := options.NewTable(options.Input{Options: layoutOptions(runs), Today: today, Notes: notes})
 	page := comparepage.Report(t)
 	page.Title = t.Scenario + ": comparing tenant isolation"
-	writeJSON := func(w io.Writer) error {
-		return compare.WriteJSON(w, "table", struct {
-			*options.Table
+	return o.writeOutputs(s, page, struct {
+		*options.Table
 
-			Layouts tenants.Layouts `json:"ways"`
-		}{t, tenants.NewLayouts(all, runs)})
-	}
-	return o.writeOutputs(s, page, writeJSON)
+		Layouts tenants.Layouts `json:"ways"`
+	}{t, tenants.NewLayouts(all, runs)})
 }
 
 // layoutOptions returns an option for each layout. The dedicated clusters together are one option.

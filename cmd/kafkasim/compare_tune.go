@@ -33,7 +33,7 @@ func (s *session) tuneGroup(ctx context.Context, name string, o *compareOptions)
 	}
 
 	options.Model = s.modelOptions(o.model(), silentProgress())
-	options.Skip[study.Windows] = study.IsModelFixed(o.modelName) && !o.isModelAutomatic
+	options.Skip[study.Windows] = o.skipsWindows()
 	options.Simulate = s.simulate.WithAlerts(loadAlerts)
 	var found *tune.Result
 	err = s.showLaterPhases(ctx, today, o.quiet, func(ctx context.Context) (err error) {
@@ -44,5 +44,5 @@ func (s *session) tuneGroup(ctx context.Context, name string, o *compareOptions)
 		return err
 	}
 
-	return o.writeOutputs(s, found.Report(), found.WriteJSON)
+	return o.writeOutputs(s, found.Report(), found)
 }

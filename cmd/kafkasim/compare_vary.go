@@ -133,7 +133,7 @@ func (s *session) judgeAndCompare(
 
 	t.SkippedCount = len(variants) - len(in.Options)
 	s.files.setResultPartial(interrupted != nil)
-	return errors.Join(o.writeOutputs(s, comparepage.Report(t), t.WriteJSON), interrupted)
+	return errors.Join(o.writeOutputs(s, comparepage.Report(t), t), interrupted)
 }
 
 // commonOverrides returns the PATH=VALUE overrides that result from --set, --seed and --runs.

@@ -130,8 +130,8 @@ func (p *resultPair) newRowOfExpectedValues(name string) *rowWithSamples {
 
 func (p *resultPair) compareExpectedValues(row *rowWithSamples, inA, inB *result.Metric, isOfSearch bool) {
 	row.Estimator = Mean
-	row.EstimateA = estimateReportedByResult(inA, p.a.Replications)
-	row.EstimateB = estimateReportedByResult(inB, p.b.Replications)
+	row.EstimateA = newEstimate(inA.Mean, inA.CI95, p.a.Replications, inA.Bound)
+	row.EstimateB = newEstimate(inB.Mean, inB.CI95, p.b.Replications, inB.Bound)
 	row.computeDifference()
 	row.computeSampleSize()
 	switch {

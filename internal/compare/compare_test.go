@@ -480,7 +480,7 @@ func TestJSONIsDeterministicAndRoundTrips(t *testing.T) {
 	b := buildResultSet(t, 6, 1, w)
 	var first, second bytes.Buffer
 	for _, to := range []*bytes.Buffer{&first, &second} {
-		if err := compare.WriteJSON(to, "comparison", mustCompare(t, a, b, withRegressionCheck(0))); err != nil {
+		if err := compare.JSONWriter(mustCompare(t, a, b, withRegressionCheck(0)))(to); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -2,7 +2,6 @@ package compare
 
 import (
 	"encoding/json"
-	"fmt"
 	"io"
 
 	"github.com/kafkasim/kafkasim/models/result"
@@ -164,15 +163,15 @@ func (c *Comparison) ExitCode() int {
 	return map[RegressionVerdict]int{RegressionCheckNoData: 98, RegressionCheckFail: 99}[c.RegressionCheck.Verdict]
 }
 
-// WriteJSON writes the output of any form of `kafkasim compare`. noun names it in an error.
-func WriteJSON(w io.Writer, noun string, value any) error {
-	encoder := json.NewEncoder(w)
-	encoder.SetEscapeHTML(false)
-	encoder.SetIndent("", " ")
-	if err := encoder.Encode(value); err != nil {
-		return fmt.Errorf("writing the %s: %w", noun, err)
+// JSONWriter returns the function that writes the output of any form of `kafkasim compare`. Equal values produce
+// identical bytes.
+func JSONWriter(value any) func(io.Writer) error {
+	return func(w io.Writer) error {
+		encoder := json.NewEncoder(w)
+		encoder.SetEscapeHTML(false)
+		encoder.SetIndent("", " ")
+		return encoder.Encode(value)
 	}
-	return nil
 }
 
 // Title returns the row's display name: the metric name, followed by the statistic if the metric is

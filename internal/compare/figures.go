@@ -59,11 +59,5 @@ func reportedEstimate(set *result.Set, m *result.Metric, statistic string) Estim
 		e.CI95 = result.UnknownInterval() // It would need the histograms of the runs, which are not stored.
 	}
 
-	return Estimate{
-		Value:            result.Figure(e.Value),
-		Low:              result.Figure(e.CI95.Low),
-		High:             result.Figure(e.CI95.High),
-		IsOneSidedBound:  isBound,
-		ObservedRunCount: e.RunCount,
-	}
+	return newEstimate(e.Value, e.CI95, e.RunCount, isBound)
 }

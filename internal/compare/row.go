@@ -97,38 +97,25 @@ func pairedDifferences(a, b []float64) []float64 {
 	return out
 }
 
-// estimateReportedByResult returns the mean and confidence interval that the result itself reports for a
-// metric over all replications.
-func estimateReportedByResult(m *result.Metric, observed int) Estimate {
-	return Estimate{
-		Value:            result.Figure(m.Mean),
-		Low:              result.Figure(m.CI95.Low),
-		High:             result.Figure(m.CI95.High),
-		IsOneSidedBound:  m.Bound,
-		ObservedRunCount: observed,
-	}
-}
-
 func medianEstimate(values []float64) Estimate {
-	return newEstimate(stats.Median(values), stats.QuantileInterval(values, 0.5, confidenceLevel), len(values))
+	ci := stats.QuantileInterval(values, 0.5, confidenceLevel)
+	return newEstimate(stats.Median(values), result.Interval(ci), len(values), false)
 }
 
 func meanEstimate(values []float64) Estimate {
-	return newEstimate(stats.Mean(values), stats.MeanInterval(values, confidenceLevel), len(values))
+	ci := stats.MeanInterval(values, confidenceLevel)
+	return newEstimate(stats.Mean(values), result.Interval(ci), len(values), false)
 }
 
 // newEstimate returns an estimate with NaN in place of an infinite end of its interval.
-func newEstimate(value float64, ci stats.Interval, observed int) Estimate {
+func newEstimate(value float64, ci result.Interval, observed int, isBound bool) Estimate {
 	if math.IsInf(ci.Low, -1) {
 		ci.Low = math.NaN()
 	}
 	if math.IsInf(ci.High, 1) {
 		ci.High = math.NaN()
 	}
-	return Estimate{
-		Value: result.Figure(value), Low: result.Figure(ci.Low), High: result.Figure(ci.High),
-		ObservedRunCount: observed,
-	}
+	return Estimate{result.Figure(value), result.Figure(ci.Low), result.Figure(ci.High), isBound, observed}
 }
 
 // computeDifference sets the absolute and relative difference between the estimates of A and B.

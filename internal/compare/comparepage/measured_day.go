@@ -62,16 +62,7 @@ func measuredDayMetadata(d *realday.Comparison) []string {
 }
 
 func measuredDayTable(d *realday.Comparison) *render.Table {
-	t := &render.Table{
-		Title: "metric",
-		Headers: []render.ColumnHeader{
-			{Text: "simulated"},
-			{Text: "when", DropPriority: 2},
-			{Text: "measured"},
-			{Text: "when", DropPriority: 2},
-			{Text: "simulated is", DropPriority: 1},
-		},
-	}
+	t := &render.Table{Title: "metric", Headers: headers("simulated", "when", "measured", "when", "simulated is")}
 	for i := range d.Series {
 		l := &d.Series[i]
 		for k := range l.SummaryRows {

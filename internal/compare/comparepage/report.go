@@ -115,9 +115,7 @@ func optionTable(t *options.Table, rows []int) *render.Table {
 			}
 		}
 	}
-	for _, i := range rows {
-		table.Headers = append(table.Headers, render.ColumnHeader{Text: headings[i]})
-	}
+	table.Headers = headers(lists.Map(rows, func(i int) string { return headings[i] })...)
 
 	if t.Recommended != nil {
 		add("Choice", 0, func(row int) (string, render.Style) { return choiceCell(t, row) })
@@ -145,6 +143,10 @@ func optionTable(t *options.Table, rows []int) *render.Table {
 		})
 	}
 	return table
+}
+
+func headers(texts ...string) []render.ColumnHeader {
+	return lists.Map(texts, func(text string) render.ColumnHeader { return render.ColumnHeader{Text: text} })
 }
 
 func choiceCell(t *options.Table, row int) (string, render.Style) {

@@ -48,19 +48,7 @@ func comparedResultMetadata(s *compare.ResultDescription) []string {
 // metricGroupComparisonTable returns a table that compares the metrics of one metric group. It
 // omits the metrics on which both results are equal in every run.
 func metricGroupComparisonTable(c *compare.Comparison, group string) *render.Table {
-	t := &render.Table{
-		Title: group,
-		Headers: []render.ColumnHeader{
-			{Text: "A", DropPriority: 1},
-			{Text: "±", DropPriority: 3},
-			{Text: "B", DropPriority: 1},
-			{Text: "±", DropPriority: 3},
-			{Text: "change"},
-			{Text: "paired, 95 %", DropPriority: 5},
-			{Text: "p", DropPriority: 2},
-			{Text: "n", DropPriority: 4},
-		},
-	}
+	t := &render.Table{Title: group, Headers: headers("A", "±", "B", "±", "change", "paired, 95 %", "p", "n")}
 	for i := range c.Rows {
 		r := &c.Rows[i]
 		if r.CategoryHeading != group || r.Verdict == compare.Equal || !isComparisonRowShown(r) {

@@ -4,7 +4,6 @@ package options
 
 import (
 	"cmp"
-	"io"
 	"math"
 	"slices"
 	"strings"
@@ -336,6 +335,3 @@ func (t *Table) collectWarnings() {
 		}
 	}
 }
-
-// WriteJSON writes the table as JSON. Equal tables produce identical bytes.
-func (t *Table) WriteJSON(w io.Writer) error { return compare.WriteJSON(w, "table", t) }

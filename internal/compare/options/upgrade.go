@@ -1,28 +1,22 @@
 package options
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 // upgradeNotes returns the ways in which a comparison of Kafka versions differs from an upgrade of the
 // brokers alone. It compares the oldest and the newest version of each cluster.
 func upgradeNotes(specs []*scenario.Spec) (notes []string) {
 	for i := range specs[0].Clusters {
-		oldest := specs[0]
-		newest := specs[0]
-		for _, spec := range specs {
-			switch {
-			case i >= len(spec.Clusters):
-			case spec.Clusters[i].Version.IsBefore(oldest.Clusters[i].Version):
-				oldest = spec
-			case newest.Clusters[i].Version.IsBefore(spec.Clusters[i].Version):
-				newest = spec
-			}
-		}
+		withCluster := lists.Filter(specs, func(spec *scenario.Spec) bool { return i < len(spec.Clusters) })
+		byVersion := func(a, b *scenario.Spec) int { return cmp.Compare(a.Clusters[i].Version, b.Clusters[i].Version) }
+		oldest, newest := slices.MinFunc(withCluster, byVersion), slices.MaxFunc(withCluster, byVersion)
 		if before, after := &oldest.Clusters[i], &newest.Clusters[i]; before.Version != after.Version {
 			notes = slices.Concat(notes, clientUpgradeNotes(oldest, newest), clusterUpgradeNotes(before, after))
 		}

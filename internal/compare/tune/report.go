@@ -3,11 +3,9 @@ package tune
 import (
 	"cmp"
 	"context"
-	"io"
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/compare"
 	"github.com/kafkasim/kafkasim/internal/compare/comparepage"
 	"github.com/kafkasim/kafkasim/internal/compare/options"
 	"github.com/kafkasim/kafkasim/internal/study"
@@ -246,6 +244,3 @@ func (r *Result) Report() *render.Document {
 	d.Lead[0] = slices.Insert(summary, afterFlags, lines...)
 	return d
 }
-
-// WriteJSON writes the table with the outcome of the search.
-func (r *Result) WriteJSON(w io.Writer) error { return compare.WriteJSON(w, "table", r) }

@@ -2,10 +2,12 @@ package tune
 
 import (
 	"bytes"
+	"errors"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/compare"
 	"github.com/kafkasim/kafkasim/internal/study/fixes"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -63,7 +65,8 @@ func TestRecommendationIsCheaperAndHasHeadroom(t *testing.T) {
 	}
 
 	var first, second bytes.Buffer
-	if r.WriteJSON(&first) != nil || tuneSmall(t, 3).WriteJSON(&second) != nil || first.String() != second.String() {
+	err := errors.Join(compare.JSONWriter(r)(&first), compare.JSONWriter(tuneSmall(t, 3))(&second))
+	if err != nil || first.String() != second.String() {
 		t.Error("the JSON depends on the number of workers")
 	}
 }
