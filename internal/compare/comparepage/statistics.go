@@ -48,7 +48,7 @@ func comparedResultMetadata(s *compare.ResultDescription) []string {
 // metricGroupComparisonTable returns a table that compares the metrics of one metric group. It
 // omits the metrics on which both results are equal in every run.
 func metricGroupComparisonTable(c *compare.Comparison, group string) *render.Table {
-	t := &render.Table{Title: group, Headers: headers("A", "±", "B", "±", "change", "paired, 95 %", "p", "n")}
+	t := &render.Table{Title: group, Headers: headers("A", "±", "B", "±", "change", "p")}
 	for i := range c.Rows {
 		r := &c.Rows[i]
 		if r.CategoryHeading != group || r.Verdict == compare.Equal || !isComparisonRowShown(r) {
@@ -57,15 +57,14 @@ func metricGroupComparisonTable(c *compare.Comparison, group string) *render.Tab
 		t.Rows = append(t.Rows, render.TableRow{Name: comparisonRowTitle(r), Cells: []string{
 			formatEstimate(&r.EstimateA, r.Unit), formatErrorMargin(&r.EstimateA, r.Unit),
 			formatEstimate(&r.EstimateB, r.Unit), formatErrorMargin(&r.EstimateB, r.Unit),
-			formatChangeWithVerdict(r), formatPairedDifferenceInterval(r), format.PValue(float64(r.AdjustedPValue)),
-			formatSampleSizes(r),
+			formatChangeWithVerdict(r), format.PValue(float64(r.AdjustedPValue)),
 		}, Style: rowStyles[r.Verdict]})
 	}
 	for _, m := range c.GeometricMeans {
 		if m.Category == group && len(t.Rows) > 0 {
 			t.Rows = append(t.Rows, render.TableRow{
 				Name: fmt.Sprintf("geomean of %d rows", m.IncludedRowCount), Cells: []string{
-					"", "", "", "", format.RelativeChange(float64(m.Ratio) - 1), "", "", "",
+					"", "", "", "", format.RelativeChange(float64(m.Ratio) - 1), "",
 				}, Style: render.StyleBold,
 			})
 		}
@@ -142,39 +141,6 @@ func formatDifference(r *compare.Row) string {
 		return format.Sign(d) + format.Significant(100*math.Abs(d), 3) + " pp"
 	}
 	return format.Sign(d) + format.Quantity(math.Abs(d), r.Unit)
-}
-
-// formatPairedDifferenceInterval formats the confidence interval of the typical difference between
-// paired runs. A pair is one run of result A and one run of result B that used the same random
-// numbers. It returns "" if the runs are not paired.
-func formatPairedDifferenceInterval(r *compare.Row) string {
-	if r.PairedDifference == nil {
-		return ""
-	}
-	low := float64(r.PairedDifference.Low)
-	high := float64(r.PairedDifference.High)
-	if math.IsNaN(low) || math.IsNaN(high) {
-		return ""
-	}
-	// Collapse the interval to a point if its width is only floating-point rounding error.
-	if noise := 1e-9 * math.Abs(low); high-low <= noise {
-		high = low
-	}
-	if r.Unit == "ratio" {
-		return format.Sign(low) + format.Significant(100*math.Abs(low), 3) + " … " + format.Sign(high) +
-			format.Significant(100*math.Abs(high), 3) + " pp"
-	}
-	return format.Range(low, high, r.Unit)
-}
-
-// formatSampleSizes formats the number of run pairs on which a comparison row is based. If the runs
-// are unpaired and the two results have different run counts, it formats both counts, as in
-// "20+30".
-func formatSampleSizes(r *compare.Row) string {
-	if r.PairedDifference == nil && r.EstimateA.ObservedRunCount != r.EstimateB.ObservedRunCount {
-		return fmt.Sprintf("%d+%d", r.EstimateA.ObservedRunCount, r.EstimateB.ObservedRunCount)
-	}
-	return format.Number(float64(r.SampleSize))
 }
 
 // rowStyles has the style of a row by its verdict. Other verdicts have the normal style.

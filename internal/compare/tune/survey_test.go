@@ -53,7 +53,9 @@ func judge(t *testing.T, spec *scenario.Spec, o study.Options) *result.Set {
 // cheapest of 500 settings that passes the same checks.
 func TestSearchAgainstGrid(t *testing.T) {
 	effort.MeasureOnce(t)
-	for _, name := range []string{"newsletter", "cpu", "fully-loaded", "imported", "one-broker", "share", "two-topics"} {
+	for _, name := range []string{
+		"newsletter", "cpu", "evening", "fully-loaded", "imported", "one-broker", "share", "two-topics",
+	} {
 		t.Run(name, func(t *testing.T) {
 			spec, group := load(t, name)
 			o := newTestOptions(2)
