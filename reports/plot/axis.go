@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"gonum.org/v1/plot"
@@ -167,7 +168,7 @@ func (t LogTicks) Ticks(low, high float64) (ticks []plot.Tick) {
 		for _, factor := range []float64{1, 2, 5} {
 			tick := plot.Tick{Value: factor * t.decade(e)}
 			if (factor == 1 && e%stride == 0) || decades < 2 {
-				tick.Label = format.Quantity(tick.Value, t.Unit)
+				tick.Label = formatTick(tick.Value, t.Unit)
 			}
 			if tick.Value >= low*(1-1e-9) && tick.Value <= high*(1+1e-9) {
 				ticks = append(ticks, tick)
@@ -175,6 +176,14 @@ func (t LogTicks) Ticks(low, high float64) (ticks []plot.Tick) {
 		}
 	}
 	return ticks
+}
+
+// formatTick formats a round value, and abbreviates millions of records.
+func formatTick(v float64, unit string) string {
+	if strings.HasPrefix(unit, "records") && v >= 1e6 {
+		return format.Number(v/1e6) + " M"
+	}
+	return format.Quantity(v, unit)
 }
 
 // decade returns a power of ten or, for seconds, a nearby round number of minutes, hours or days.

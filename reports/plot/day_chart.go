@@ -156,10 +156,8 @@ func drawValueAxis(c draw.Canvas, top float64, unit string) {
 	switch {
 	case unit == "s":
 		label = format.ApproximateQuantity(top, unit)
-	case strings.HasPrefix(unit, "records") && format.RoundSignificant(top, 2) >= 1e6:
-		label = format.Significant(top/1e6, 2) + " M"
 	case strings.HasPrefix(unit, "records"):
-		label = format.Significant(top, 2)
+		label = formatTick(format.RoundSignificant(top, 2), unit)
 	}
 	c.StrokeLine2(draw.LineStyle{Color: GridColour, Width: 0.4}, c.Min.X, c.Max.Y, c.Max.X, c.Max.Y)
 	c.FillText(style, vg.Point{X: c.Min.X - 3, Y: c.Max.Y}, label)

@@ -69,7 +69,7 @@ func (d *distribution) markers(set *result.Set, m *result.Metric) (markers []Mar
 	for _, q := range m.Quantiles {
 		// A metric with one value per replication has no quantile above p95.
 		if slices.Contains([]float64{0.5, 0.9, 0.99, 0.999}, q.P) || (q.P == 0.95 && d.sortedValuesPerRun != nil) {
-			add(fmt.Sprintf("p%.5g", 100*q.P), q.Value, format.RoundedQuantity, MutedColour)
+			add(fmt.Sprintf("p%.5g", 100*q.P), q.Value, format.ApproximateQuantity, MutedColour)
 		}
 	}
 	return markers

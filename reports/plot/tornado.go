@@ -3,7 +3,6 @@ package plot
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
@@ -23,23 +22,17 @@ type tornadoBar struct {
 	from, to float64
 }
 
-// RateEffects returns charts of how far each uncertain failure rate moves the nines of a yearly result. The end-to-end
-// nines have a chart only if they differ from the stored nines.
+// RateEffects returns charts of how far each uncertain failure rate moves the nines of a result's year. The end-to-end
+// nines have a chart only if an objective names them.
 func RateEffects(set *result.Set) (figures []*Figure) {
-	const minDifference = 0.05
-	if set.Years == nil {
+	year := cmp.Or(set.Yearly, set)
+	if year.Years == nil {
 		return nil
 	}
-	durability := objectives.LeadingDurability(set)
-	name := "rates-stored"
-	title := "Nines of stored records, by failure rate"
-	if durability == result.AckedDurability {
-		name = "rates-acked"
-		title = "Nines before being read, by failure rate"
-	}
-	leading := tornado{estimate: set.MeanOrZero(durability.Nines)}
-	all := tornado{estimate: set.MeanOrZero(metricname.DurabilityEndToEndNines)}
-	for _, e := range set.Years.RateEffects {
+	durability := objectives.LeadingDurability(year)
+	leading := tornado{estimate: year.MeanOrZero(durability.Nines)}
+	all := tornado{estimate: year.MeanOrZero(metricname.DurabilityEndToEndNines)}
+	for _, e := range year.Years.RateEffects {
 		nines := e.Stored
 		if durability == result.AckedDurability {
 			nines = e.Acked
@@ -47,11 +40,13 @@ func RateEffects(set *result.Set) (figures []*Figure) {
 		leading.add(e.Name, nines)
 		all.add(e.Name, e.EndToEnd)
 	}
+
 	if len(leading.bars) > 0 {
-		figures = append(figures, leading.figure(name, title))
+		figures = append(figures, leading.figure("rates-stored", "Nines by failure rate"))
 	}
-	if len(all.bars) > 0 && (len(leading.bars) == 0 || math.Abs(all.estimate-leading.estimate) > minDifference) {
-		figures = append(figures, all.figure("rates-end-to-end", "End-to-end nines, by failure rate"))
+	isNamed := func(o result.ObjectiveResult) bool { return strings.HasPrefix(o.Metric, metricname.DurabilityEndToEnd) }
+	if len(all.bars) > 0 && slices.ContainsFunc(set.Objectives, isNamed) {
+		figures = append(figures, all.figure("rates-end-to-end", "End-to-end nines by failure rate"))
 	}
 	return figures
 }

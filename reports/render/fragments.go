@@ -1,6 +1,10 @@
 package render
 
-import "github.com/kafkasim/kafkasim/models/result"
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/result"
+)
 
 // SummaryHTML returns the verdict, the tables and the waits of a result, for a page that uses Stylesheet.
 // If previous is not nil, each figure that has changed also shows its previous value.
@@ -12,6 +16,16 @@ func SummaryHTML(set, previous *result.Set) string {
 	d.overview = overviewSections(set, previous)
 	h := &htmlWriter{headingLevel: 1}
 	d.writeFirstScreen(h)
+	return h.String()
+}
+
+// FixHTML returns the summary's lines on the steps of SuggestedFix and on their cause. It omits the flags, because the
+// page has a button for them.
+func FixHTML(set *result.Set, steps []result.Fix) string {
+	c := newOwnCause(set, set.Cause)
+	lines := SummaryList(slices.Concat(c.lines, c.summarizeFixes(steps)))
+	h := &htmlWriter{}
+	slices.DeleteFunc(lines, func(line SummaryLine) bool { return line.Label == SuggestedFlagLabel }).writeHTML(h)
 	return h.String()
 }
 

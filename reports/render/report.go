@@ -36,7 +36,7 @@ func WriteHTML(w io.Writer, set *result.Set) error { return resultReport(set).Wr
 // ReportFigures returns the charts in a result's report.
 func ReportFigures(set *result.Set) []*plot.Figure {
 	return slices.Concat(dayCharts(set), waitCharts(set), plot.ResultTimeCharts(set), plot.ResultDistributions(set),
-		rateEffectCharts(set))
+		plot.RateEffects(set))
 }
 
 // resultReport builds the report document for a result: its summary, its charts and the sections with its details.
@@ -69,7 +69,7 @@ func detailSections(set *result.Set) []Section {
 		exactSection(set),
 		worstCase,
 		yearSection(set),
-		chartSection("rates", "Which assumption decides the nines", set, rateEffectCharts),
+		chartSection("rates", "Which assumption decides the nines", set, plot.RateEffects),
 		rootCauseSection("cause", set),
 		leftOutFaultsSection(set),
 		fixIntervalSection(set),

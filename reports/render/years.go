@@ -373,7 +373,3 @@ func formatShareOfLoss(part, total float64) string {
 	}
 	return format.ApproximateQuantity(part/total, "ratio")
 }
-
-func rateEffectCharts(set *result.Set) []*plot.Figure {
-	return plot.RateEffects(cmp.Or(set.Yearly, set))
-}

@@ -4,6 +4,7 @@ package scenes
 
 import (
 	"slices"
+	"sort"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models"
@@ -39,6 +40,9 @@ func Build(run *models.Recording, about *result.About, title, note string) playb
 		slices.SortStableFunc(s.Zones, func(a, b playback.Zone) int { return strings.Compare(a.Name, b.Name) })
 	}
 	addTotals(s)
+	for i := range s.Groups {
+		endRebalancesWithAssignments(&s.Groups[i])
+	}
 
 	n := narrator{Recording: run, clock: clock, rackNoun: about.RackNoun(), to: s.End}
 	s.Events = n.narrate()
@@ -46,6 +50,21 @@ func Build(run *models.Recording, about *result.About, title, note string) playb
 	s.Title, s.Note = title, strings.Join(strings.Fields(note+" "+focus(s)), " ")
 	thin(s, maxPointsPerRun, about.CloseUp(&s.Totals))
 	return *s
+}
+
+// endRebalancesWithAssignments extends each rebalance until the consumers have received their partitions. The coordinator
+// finishes a response earlier, and the player, which stops at that event, would show all consumers as idle.
+func endRebalancesWithAssignments(g *playback.Group) {
+	const maxResponseTime = 500 // in milliseconds, with a wide margin for distant consumers
+	t := g.Rebalancing
+	for _, m := range g.Members {
+		for before, p := range changesOf(m.Partitions) {
+			last := sort.Search(len(t), func(i int) bool { return t[i].At > p.At }) - 1
+			if p.Value > before && last >= 0 && t[last].Value == 0 && p.At-t[last].At < maxResponseTime {
+				t[last].At = p.At
+			}
+		}
+	}
 }
 
 // sum adds up one track of each item.

@@ -81,13 +81,10 @@ func (u user) checkLayout(view string) {
 		if view == "controls" || view == "yaml" {
 			u.Eval("sidebar.open = true", nil)
 		}
-		var overflowing []string
-		u.Eval(
-			`scrollTo(0, 0), [...document.querySelectorAll("html, dialog, #side, #lesson")].filter(e => e.scrollWidth > e.clientWidth).map(e => e.tagName)`,
-			&overflowing,
-		)
-		if len(overflowing) > 0 {
-			u.t.Errorf("%s at %d px: %v overflow", view, width, overflowing)
+		var layout browser.Layout
+		u.Eval("scrollTo(0, 0), "+browser.InspectLayout, &layout)
+		for _, problem := range layout.Found {
+			u.t.Errorf("%s at %d px: %s", view, width, problem)
 		}
 		for _, scheme := range []string{"dark", "light"} {
 			if os.Getenv("PAGES") != "" {

@@ -69,17 +69,19 @@ func TestPagesWithLongNamesAreReadable(t *testing.T) {
 	u := user{Page: page, t: t}
 	u.Open(s.URL(server.Listener.Addr()))
 	u.waitForRun()
-	u.WaitFor("#fix:not([hidden])")
+	for _, label := range []string{"Why", "Trade-off"} {
+		u.expectText("#fix:not([hidden])", label)
+	}
+	u.CheckLayout("long-names-playground", 10)
 	u.Click("#apply-fix")
 	u.WaitFor("#comparison")
 	u.waitForRun()
 
 	var compared []options.Option
-	for i, name := range []string{"today", "one-more-consumer-for-the-session-analysis"} {
+	for i, name := range []string{"today", "acks-all-for-the-producers-of-the-sessions"} {
 		r := s.cache.results[i]
 		compared = append(compared, options.Option{Name: name, Heading: name, Spec: r.spec, Set: r.set})
 	}
-	u.CheckLayout("long-names-playground", 10)
 	u.Click("#show-yaml") // The editor takes almost half of the width.
 	u.CheckLayout("long-names-editor", 10)
 

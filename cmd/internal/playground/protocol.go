@@ -69,13 +69,8 @@ type doneView struct {
 }
 
 type fixView struct {
-	Steps []fixStep  `json:"steps"`
-	Set   []override `json:"set"`
-}
-
-type fixStep struct {
-	Title  string `json:"title"`
-	Effect string `json:"effect"`
+	Description string     `json:"description"` // HTML
+	Set         []override `json:"set"`
 }
 
 type override struct {

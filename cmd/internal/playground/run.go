@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"strconv"
 	"strings"
 
 	"github.com/kafkasim/kafkasim"
@@ -156,7 +157,7 @@ func (s *Server) compareWithPrevious(current storedResult, ids []string) (render
 			{Name: "this version", Heading: "now", Spec: current.spec, Set: current.set},
 		}})
 		if t.HasUnlikeFigures() {
-			previous.set = nil // The key figures would show a change that is not one.
+			previous.set = nil // The tables would show a change that is not one.
 		}
 		return comparepage.PreviousRunSection(t, compare.SettingsChangedBetween(previous.spec, current.spec)), previous
 	}
@@ -174,15 +175,14 @@ func suggestedFix(set *result.Set) *fixView {
 	if steps == nil {
 		return nil
 	}
-	view := &fixView{}
-	for i := range steps {
-		view.Steps = append(view.Steps, fixStep{
-			format.Capitalize(steps[i].Headline()), format.Capitalize(steps[i].Improvement),
-		})
-	}
-	for _, assignment := range steps[len(steps)-1].Overrides {
+	view := &fixView{Description: render.FixHTML(set, steps)}
+	last := &steps[len(steps)-1]
+	for _, assignment := range last.Overrides {
 		path, value, _ := strings.Cut(assignment, "=")
 		view.Set = append(view.Set, override{path, value})
+	}
+	if last.Effect != nil && last.Effect.RunsNeeded > 0 { // With fewer runs, the objective would stay inconclusive.
+		view.Set = append(view.Set, override{"runs", strconv.Itoa(last.Effect.RunsNeeded)})
 	}
 	return view
 }

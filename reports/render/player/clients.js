@@ -86,7 +86,10 @@ function memberView(stage, group, member) {
     if (state !== "up" || group.shared) {
       return state;
     }
-    return valueAt(member.partitions, t) ? `backlog ${formatNumber(valueAt(member.lag, t), 1e4)}` : "idle";
+    if (valueAt(member.partitions, t)) {
+      return `backlog ${formatNumber(valueAt(member.lag, t), 1e4)}`;
+    }
+    return valueAt(group.rebalancing, t) ? "joining" : "idle";
   });
   const element = targetElement(
     stage,

@@ -1,6 +1,6 @@
 /** @import {Player} from "./player/player.js" */
 /** @import {Done, Edit, Result} from "./types.js" */
-import { byID, create } from "./dom.js";
+import { byID } from "./dom.js";
 import { linkCharts } from "./player/charts.js";
 import { mountReplay } from "./player/player.js";
 import { markTerms } from "./terms.js";
@@ -78,10 +78,7 @@ export class ResultView {
     showSummary(summary);
     if (fix) {
       Object.assign(byID("fix"), { hidden: false, inert: false });
-      const steps = fix.steps.map(({ title, effect }) =>
-        create("p", {}, create("b", {}, `${title}. `), effect && `${effect}.`),
-      );
-      byID("fix-steps").replaceChildren(...steps);
+      byID("fix-steps").innerHTML = fix.description;
       byID("apply-fix").onclick = () => onApply({ set: fix.set });
     }
   }

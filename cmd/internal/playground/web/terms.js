@@ -15,7 +15,7 @@ export function markTerms(root) {
     texts.push(/** @type {Text} */ (walker.currentNode));
   }
   const seen = new Set();
-  for (let text of texts.filter((node) => !node.parentElement?.closest("a, button, svg, code, .term"))) {
+  for (let text of texts.filter((node) => !node.parentElement?.closest("a, button, svg, code, .term, .long-word"))) {
     let consumed = 0;
     for (const match of [...text.data.matchAll(pattern)]) {
       const entry = match.slice(1).findIndex(Boolean);

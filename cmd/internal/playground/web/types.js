@@ -17,7 +17,7 @@
  *
  * @typedef {{label: string, done: number, total: number}} Progress
  * @typedef {{id: string, previous: string, summary: string, replay: Replay | null}} Result
- * @typedef {{summary: string, fix: {steps: {title: string, effect: string}[], set: Override[]} | null}} Done
+ * @typedef {{summary: string, fix: {description: string, set: Override[]} | null}} Done
  * @typedef {{scenario?: Scenario, progress?: Progress, result?: Result, details?: string, done?: Done,
  *   error?: string}} RunEvent
  *
