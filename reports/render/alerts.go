@@ -273,10 +273,8 @@ func DescribeUnevaluatedRules(alerts []result.Alert) (sentences []string) {
 // alertsTable returns a table with one row for each alert that could be evaluated.
 func alertsTable(alerts []result.Alert) *Table {
 	t := &Table{
-		Title: "rule",
-		Headers: []ColumnHeader{
-			{"runs fired", 0}, {"median delay", 0}, {"max delay", 1}, {"false alarms", 0},
-		},
+		Title:             "rule",
+		Headers:           []string{"runs fired", "median delay", "max delay", "false alarms"},
 		HasTwoLineHeaders: true,
 	}
 	for i := range alerts {

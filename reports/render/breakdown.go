@@ -30,7 +30,7 @@ type breakdownList []breakdown
 
 // tableBlocks returns the breakdown as a table, followed by its remarks.
 func (b *breakdown) tableBlocks() []Block {
-	t := &Table{Title: b.title, Headers: []ColumnHeader{{Text: "share"}, {Text: "time"}}}
+	t := &Table{Title: b.title, Headers: []string{"share", "time"}}
 	if b.note != "" {
 		t.Title += " (" + b.note + ")"
 	}

@@ -98,10 +98,7 @@ func (s *Section) AddRows(rows ...[]string) {
 	for _, cells := range rows {
 		if t.Headers == nil {
 			t.Title = cells[0]
-			t.Headers = make([]ColumnHeader, len(cells)-1)
-			for i, text := range cells[1:] {
-				t.Headers[i] = ColumnHeader{text, i}
-			}
+			t.Headers = cells[1:]
 			continue
 		}
 		row := TableRow{Name: strings.TrimLeft(cells[0], " "), Cells: cells[1:]}

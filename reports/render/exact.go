@@ -121,7 +121,7 @@ func exactWindowBlocks(set *result.Set, entries []result.ExactWindow) (blocks []
 	if w.Skipped != nil {
 		return append(blocks, Paragraph{"Not simulated: ", StyleWarning, period + ". " + w.Skipped.Words})
 	}
-	t := &Table{Title: period, Headers: []ColumnHeader{{"estimate", 0}, {"detailed", 0}, {"detailed is", 0}}}
+	t := &Table{Title: period, Headers: []string{"estimate", "detailed", "detailed is"}}
 	for i := range scenario.Metrics {
 		m := &scenario.Metrics[i]
 		f, found := w.Metrics[m.Name]

@@ -187,7 +187,7 @@ func (t *Table) writeMarkdown(m *markdownWriter) {
 	}
 	m.WriteString("\n| " + EscapeMarkdown(t.Title) + " |")
 	for _, h := range t.Headers {
-		m.WriteString(" " + EscapeMarkdown(h.Text) + " |")
+		m.WriteString(" " + EscapeMarkdown(h) + " |")
 	}
 	m.WriteString("\n|---|" + strings.Repeat("---:|", len(t.Headers)) + "\n")
 	for _, r := range t.Rows {

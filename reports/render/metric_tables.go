@@ -30,7 +30,7 @@ func metricTableBlocks(set *result.Set) []Block {
 func recordCountsTable(set *result.Set) (t *Table, zeroMetrics []string) {
 	t = &Table{
 		Title:   "records",
-		Headers: []ColumnHeader{{"mean", 0}, {"95 % interval", 1}, {"share", 2}, {"worst", 3}},
+		Headers: []string{"mean", "95 % interval", "share", "worst"},
 	}
 	generated := math.NaN()
 	if m, found := set.Metric(metricname.RecordsGenerated); found {
@@ -110,7 +110,7 @@ func percentileTables(set *result.Set) (tables []*Table) {
 	} {
 		t := &Table{
 			Title:   group.title,
-			Headers: []ColumnHeader{{"p50", 1}, {"p99", 0}, {"p99.9", 2}, {"max", 0}, {"mean", 3}},
+			Headers: []string{"p50", "p99", "p99.9", "max", "mean"},
 		}
 		for _, baseName := range baseMetricNames(set) {
 			metrics := metricsToShow(set, baseName)
@@ -153,7 +153,7 @@ func durabilityTable(set *result.Set) *Table {
 	}
 	t := &Table{
 		Title:   "durability " + period,
-		Headers: []ColumnHeader{{"", 0}, {"95 % interval", 1}},
+		Headers: []string{"", "95 % interval"},
 	}
 	for _, baseName := range []string{
 		metricname.DurabilityStored, metricname.DurabilityAcked, metricname.DurabilityEndToEnd,
@@ -208,7 +208,7 @@ func durabilityCells(m *result.Metric) []string {
 func otherMetricsTable(set *result.Set) (t *Table, zeroMetrics []string) {
 	t = &Table{
 		Title:   "per run",
-		Headers: []ColumnHeader{{"mean", 0}, {"95 % interval", 1}, {"worst", 2}},
+		Headers: []string{"mean", "95 % interval", "worst"},
 	}
 	for _, baseName := range baseMetricNames(set) {
 		if !belongsInOtherMetricsTable(baseName) {

@@ -70,7 +70,7 @@ func newOverviewTable(set *result.Set, key string, labels []string, columns []ov
 		t.Rows = append(t.Rows, row)
 	}
 	for i := range columns {
-		t.Headers = append(t.Headers, ColumnHeader{columns[i].header, i})
+		t.Headers = append(t.Headers, columns[i].header)
 	}
 	t.labels = labels
 	t.HasTwoLineHeaders = t.width() > defaultWidth
@@ -118,10 +118,7 @@ func (t *overviewTable) showChangesFrom(previous *overviewTable) {
 	for i, labels := range t.labels {
 		row := slices.Index(previous.labels, labels)
 		for k, cell := range t.Rows[i].Cells {
-			column := slices.IndexFunc(
-				previous.Headers,
-				func(h ColumnHeader) bool { return h.Text == t.Headers[k].Text },
-			)
+			column := slices.Index(previous.Headers, t.Headers[k])
 			if row >= 0 && column >= 0 && previous.Rows[row].Cells[column] != cell {
 				t.Rows[i].Cells[k] = previous.Rows[row].Cells[column] + " → " + cell
 			}

@@ -155,10 +155,8 @@ func styleOfCounts(lost, duplicated result.Figure) Style {
 // table returns a row for each step, and one for the whole path. It has no counts if the model does not follow paths.
 func (v pathView) table(withReasons bool) *Table {
 	t := &Table{
-		Title: v.From + " → " + v.To,
-		Headers: []ColumnHeader{
-			{"lost", 0}, {"duplicated", 0}, {"deduplicated", 3}, {"can lose", 1}, {"can duplicate", 2},
-		},
+		Title:   v.From + " → " + v.To,
+		Headers: []string{"lost", "duplicated", "deduplicated", "can lose", "can duplicate"},
 
 		HasTwoLineHeaders: true,
 	}

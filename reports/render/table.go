@@ -8,23 +8,17 @@ import (
 // A Table is a block with a column of row names on the left, followed by right-aligned value columns.
 type Table struct {
 	Title             string
-	Headers           []ColumnHeader
+	Headers           []string
 	Rows              []TableRow
 	HasTwoLineHeaders bool // if true, terminal output splits multi-word column headers over two lines
 	StaysTableOnPhone bool // if true, a narrow page wraps the cells instead of showing each row as a card
 }
 
-// A ColumnHeader is the heading of a table column. The terminal omits an empty column, unless its DropPriority is 0.
-type ColumnHeader struct {
-	Text         string
-	DropPriority int
-}
-
-// splitInTwoLines splits the heading at the space that makes it narrowest.
-func (h ColumnHeader) splitInTwoLines() (upper, lower string) {
-	lower = h.Text
-	for i, r := range h.Text {
-		before, after := h.Text[:i], strings.TrimPrefix(h.Text[i:], " ")
+// splitInTwoLines splits a heading at the space that makes it narrowest.
+func splitInTwoLines(heading string) (upper, lower string) {
+	lower = heading
+	for i, r := range heading {
+		before, after := heading[:i], strings.TrimPrefix(heading[i:], " ")
 		if r == ' ' && max(displayWidth(before), displayWidth(after)) < max(displayWidth(upper), displayWidth(lower)) {
 			upper, lower = before, after
 		}
@@ -56,7 +50,7 @@ func (t *Table) writeTerminal(out *terminalWriter) {
 	clean.Headers = slices.Clone(t.Headers)
 	clean.Rows = slices.Clone(t.Rows)
 	for i := range clean.Headers {
-		clean.Headers[i].Text = sanitizeLine(clean.Headers[i].Text)
+		clean.Headers[i] = sanitizeLine(clean.Headers[i])
 	}
 	for i, r := range t.Rows {
 		clean.Rows[i].Name = sanitizeLine(r.Name)
@@ -79,8 +73,7 @@ func (t *Table) splitColumns(width int) [][]int {
 	parts := [][]int{nil}
 	used := nameWidth
 	for i := range t.Headers {
-		hasContent := slices.ContainsFunc(t.Rows, func(r TableRow) bool { return r.Cells[i] != "" })
-		if !hasContent && t.Headers[i].DropPriority > 0 {
+		if !slices.ContainsFunc(t.Rows, func(r TableRow) bool { return r.Cells[i] != "" }) {
 			continue
 		}
 
@@ -110,13 +103,13 @@ func (out *terminalWriter) writeTable(t *Table, shown []int) {
 	var b strings.Builder
 	title := elideMiddle(t.Title, nameWidth)
 	hasUpperLine := slices.ContainsFunc(shown, func(column int) bool {
-		upper, _ := t.Headers[column].splitInTwoLines()
+		upper, _ := splitInTwoLines(t.Headers[column])
 		return upper != ""
 	})
 	if t.HasTwoLineHeaders && hasUpperLine {
 		b.WriteString(spaces(nameWidth))
 		for i, column := range shown {
-			upper, _ := t.Headers[column].splitInTwoLines()
+			upper, _ := splitInTwoLines(t.Headers[column])
 			b.WriteString(spaces(spacesBetweenColumns+widths[i]-displayWidth(upper)) + out.colourize(StyleFaint, upper))
 		}
 		out.writeLine(b.String())
@@ -124,9 +117,9 @@ func (out *terminalWriter) writeTable(t *Table, shown []int) {
 	}
 	b.WriteString(out.colourize(StyleBold, title) + spaces(nameWidth-displayWidth(title)))
 	for i, column := range shown {
-		h := t.Headers[column].Text
+		h := t.Headers[column]
 		if t.HasTwoLineHeaders {
-			_, h = t.Headers[column].splitInTwoLines()
+			_, h = splitInTwoLines(t.Headers[column])
 		}
 		b.WriteString(spaces(spacesBetweenColumns+widths[i]-displayWidth(h)) + out.colourize(StyleFaint, h))
 	}
@@ -148,9 +141,9 @@ func (out *terminalWriter) writeTable(t *Table, shown []int) {
 func (t *Table) columnWidths(shown []int) []int {
 	widths := make([]int, len(shown))
 	for i, column := range shown {
-		widths[i] = displayWidth(t.Headers[column].Text)
+		widths[i] = displayWidth(t.Headers[column])
 		if t.HasTwoLineHeaders {
-			upper, lower := t.Headers[column].splitInTwoLines()
+			upper, lower := splitInTwoLines(t.Headers[column])
 			widths[i] = max(displayWidth(upper), displayWidth(lower))
 		}
 		for _, r := range t.Rows {

@@ -30,7 +30,7 @@ func (t *Table) writeHTML(h *htmlWriter) {
 	h.writef("<div class=\"table %s\" style=\"--characters:%d\"><table>\n", layout, needed)
 	h.writef("<thead><tr><th>%s</th>", breakableHeading(t.Title))
 	for i, header := range t.Headers {
-		h.writef("<th%s>%s</th>", classAttribute(classes[i]), breakableHeading(header.Text))
+		h.writef("<th%s>%s</th>", classAttribute(classes[i]), breakableHeading(header))
 	}
 	h.writef("</tr></thead>\n<tbody>\n")
 	for _, r := range t.Rows {
@@ -44,7 +44,7 @@ func (t *Table) writeHTML(h *htmlWriter) {
 			if s := r.styleOf(i); s != r.Style {
 				class += " " + s.cssClass()
 			}
-			h.writef("<td%s data-of=\"%s\">%s</td>", classAttribute(class), t.Headers[i].Text, breakableHeading(cell))
+			h.writef("<td%s data-of=\"%s\">%s</td>", classAttribute(class), t.Headers[i], breakableHeading(cell))
 		}
 		h.writef("</tr>\n")
 	}
@@ -75,7 +75,7 @@ func (t *Table) layOutColumns() (needed int, classes []string) {
 		if classes[i] != "" {
 			width = wrappedWidth(strings.Join(cells, " "))
 		}
-		needed += gap + max(width, wrappedWidth(header.Text))
+		needed += gap + max(width, wrappedWidth(header))
 	}
 	return needed, classes
 }

@@ -309,7 +309,7 @@ func lossByCauseTable(title string, causes []result.LossByCause) *Table {
 	const minShare = 0.01
 	t := &Table{
 		Title:   title,
-		Headers: []ColumnHeader{{"incidents", 1}, {"records", 0}, {"95 % interval", 2}, {"share", 0}},
+		Headers: []string{"incidents", "records", "95 % interval", "share"},
 	}
 	total := sumLosses(causes)
 	for i := range causes {
@@ -335,7 +335,7 @@ func lossByCauseTable(title string, causes []result.LossByCause) *Table {
 func sensitivityTable(y *result.YearlyResult, d *result.Durability) *Table {
 	t := &Table{
 		Title:   "sensitivity, " + y.DescribePeriod(),
-		Headers: []ColumnHeader{{"nines", 0}, {"95 % interval", 1}, {"chance of unread loss", 2}},
+		Headers: []string{"nines", "95 % interval", "chance of unread loss"},
 	}
 	for i := range y.Cases {
 		c := &y.Cases[i]

@@ -30,15 +30,8 @@ func verifiedScenarioMetadata(s *verify.ScenarioResult) []string {
 // towards a scenario's verification verdict.
 func predictedVsMeasuredTable(s *verify.ScenarioResult) *render.Table {
 	t := &render.Table{
-		Title: "metric",
-		Headers: []render.ColumnHeader{
-			{Text: "predicted, 95 %"},
-			{Text: "measured", DropPriority: 1},
-			{Text: "inside"},
-			{Text: "error", DropPriority: 2},
-			{Text: "width", DropPriority: 3},
-			{Text: "score", DropPriority: 4},
-		},
+		Title:   "metric",
+		Headers: []string{"predicted, 95 %", "measured", "inside", "error", "width", "score"},
 	}
 	for i := range s.Rows {
 		r := &s.Rows[i]
@@ -62,7 +55,7 @@ func verifiedPathTables(s *verify.ScenarioResult) (tables []render.Block) {
 	for _, path := range s.Paths {
 		t := &render.Table{
 			Title:   "path from " + path.From + " to " + path.To,
-			Headers: []render.ColumnHeader{{Text: "predicted mean"}, {Text: "measured mean"}},
+			Headers: []string{"predicted mean", "measured mean"},
 		}
 		addRow := func(name string, counts verify.MeanCounts) {
 			row := render.TableRow{
@@ -212,14 +205,8 @@ func verificationFindings(s *verify.ScenarioResult) []render.Block {
 
 func accuracyByMetricTable(v *verify.Verification) *render.Table {
 	t := &render.Table{
-		Title: "metric",
-		Headers: []render.ColumnHeader{
-			{Text: "inside"},
-			{Text: "share", DropPriority: 1},
-			{Text: "error"},
-			{Text: "width", DropPriority: 2},
-			{Text: "score", DropPriority: 3},
-		},
+		Title:   "metric",
+		Headers: []string{"inside", "share", "error", "width", "score"},
 	}
 	for i := range v.Metrics {
 		m := &v.Metrics[i]

@@ -37,14 +37,8 @@ func loadedSuiteSections(s *verify.Series) []render.Section {
 
 func loadedRunTable(r *verify.LoadedRun) *render.Table {
 	t := &render.Table{
-		Title: "total or peak",
-		Headers: []render.ColumnHeader{
-			{Text: "real Kafka"},
-			{Text: "typical run"},
-			{Text: "highest run"},
-			{Text: "batch model", DropPriority: 1},
-			{Text: "typical is"},
-		},
+		Title:   "total or peak",
+		Headers: []string{"real Kafka", "typical run", "highest run", "batch model", "typical is"},
 	}
 	for i := range r.Values {
 		v := &r.Values[i]

@@ -12,14 +12,8 @@ import (
 // lossSuiteSections returns the goals of the suite of losses, and the figures and faults of each run.
 func lossSuiteSections(s *verify.Series) []render.Section {
 	runs := &render.Table{
-		Title: "acknowledged records lost",
-		Headers: []render.ColumnHeader{
-			{Text: "measured"},
-			{Text: "predicted"},
-			{Text: "range", DropPriority: 2},
-			{Text: "bound", DropPriority: 1},
-			{Text: "result"},
-		},
+		Title:   "acknowledged records lost",
+		Headers: []string{"measured", "predicted", "range", "bound", "result"},
 	}
 	var findings, sequences []string
 	for i := range s.Losses {

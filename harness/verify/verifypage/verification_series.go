@@ -14,14 +14,8 @@ import (
 // seriesSections returns the figures of a series, and its misses.
 func seriesSections(s *verify.Series, withMargin *verify.MarginCoverage) []render.Section {
 	coverage := &render.Table{
-		Title: "values",
-		Headers: []render.ColumnHeader{
-			{Text: "inside"},
-			{Text: "share", DropPriority: 1},
-			{Text: "without zeros"},
-			{Text: "share"},
-			{Text: "width", DropPriority: 2},
-		},
+		Title:   "values",
+		Headers: []string{"inside", "share", "without zeros", "share", "width"},
 	}
 	addRow := func(name string, c *verify.SeriesCoverage) {
 		coverage.Rows = append(coverage.Rows, render.TableRow{Name: name, Cells: []string{

@@ -129,13 +129,13 @@ func simulatedFailureBlocks(q *quality.Quality) (blocks []render.Block) {
 // width.
 func detectionMatrixBlocks(q *quality.Quality) []render.Block {
 	matrix := &render.Table{
-		Title: "rule", Headers: []render.ColumnHeader{{Text: "false alarms per\u00a0month"}},
+		Title: "rule", Headers: []string{"false alarms per\u00a0month"},
 	}
 	var detected []*quality.Failure
 	for i := range q.Failures {
 		if f := &q.Failures[i]; f.EarliestDetection.FiredRunCount > 0 {
 			detected = append(detected, f)
-			matrix.Headers = append(matrix.Headers, render.ColumnHeader{Text: failureColumnLetter(i)})
+			matrix.Headers = append(matrix.Headers, failureColumnLetter(i))
 		}
 	}
 	hasPartialDetection := false

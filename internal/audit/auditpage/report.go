@@ -313,10 +313,10 @@ func findingLines(r *audit.Report, g audit.Group, isForPage bool) render.Summary
 func failureTable(outcomes []audit.Outcome, showsLag bool) *render.Table {
 	t := &render.Table{
 		Title:   "failure",
-		Headers: []render.ColumnHeader{{Text: "lost"}, {Text: "failed sends", DropPriority: 1}, {Text: "write stall"}},
+		Headers: []string{"lost", "failed sends", "write stall"},
 	}
 	if showsLag {
-		t.Headers = append(t.Headers, render.ColumnHeader{Text: "lag", DropPriority: 2})
+		t.Headers = append(t.Headers, "lag")
 	}
 	for _, o := range outcomes {
 		t.Rows = append(t.Rows, render.TableRow{Name: o.Failure, Cells: []string{

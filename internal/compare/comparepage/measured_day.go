@@ -62,7 +62,7 @@ func measuredDayMetadata(d *realday.Comparison) []string {
 }
 
 func measuredDayTable(d *realday.Comparison) *render.Table {
-	t := &render.Table{Title: "metric", Headers: headers("simulated", "when", "measured", "when", "simulated is")}
+	t := &render.Table{Title: "metric", Headers: []string{"simulated", "when", "measured", "when", "simulated is"}}
 	for i := range d.Series {
 		l := &d.Series[i]
 		for k := range l.SummaryRows {

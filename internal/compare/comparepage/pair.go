@@ -24,7 +24,10 @@ func PairReport(t *options.Table, c *compare.Comparison) *render.Document {
 	}
 
 	verdict := t.Verdict()
-	summary := lists.Filter(t.Summary(), func(l render.SummaryLine) bool { return l.Label != render.SuggestedFlagLabel })
+	summary := lists.Filter(
+		t.Summary(),
+		func(l render.SummaryLine) bool { return l.Label != render.SuggestedFlagLabel },
+	)
 	if g := c.RegressionCheck; g != nil {
 		shown.Recommended = nil
 		verdict = render.Verdict{

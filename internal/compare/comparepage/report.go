@@ -115,7 +115,7 @@ func optionTable(t *options.Table, rows []int) *render.Table {
 			}
 		}
 	}
-	table.Headers = headers(lists.Map(rows, func(i int) string { return headings[i] })...)
+	table.Headers = lists.Map(rows, func(i int) string { return headings[i] })
 
 	if t.Recommended != nil {
 		add("Choice", 0, func(row int) (string, render.Style) { return choiceCell(t, row) })
@@ -143,10 +143,6 @@ func optionTable(t *options.Table, rows []int) *render.Table {
 		})
 	}
 	return table
-}
-
-func headers(texts ...string) []render.ColumnHeader {
-	return lists.Map(texts, func(text string) render.ColumnHeader { return render.ColumnHeader{Text: text} })
 }
 
 func choiceCell(t *options.Table, row int) (string, render.Style) {
@@ -225,7 +221,10 @@ func objectivesSection(t *options.Table) render.Section {
 	}
 	for i := range t.Rows {
 		r := &t.Rows[i]
-		s.Blocks = append(s.Blocks, render.NewSection(r.Name+": "+r.Verdict, render.ObjectiveOutcomes(r.Set, r.Results())))
+		s.Blocks = append(
+			s.Blocks,
+			render.NewSection(r.Name+": "+r.Verdict, render.ObjectiveOutcomes(r.Set, r.Results())),
+		)
 	}
 	return s
 }

@@ -48,7 +48,7 @@ func comparedResultMetadata(s *compare.ResultDescription) []string {
 // metricGroupComparisonTable returns a table that compares the metrics of one metric group. It
 // omits the metrics on which both results are equal in every run.
 func metricGroupComparisonTable(c *compare.Comparison, group string) *render.Table {
-	t := &render.Table{Title: group, Headers: headers("A", "±", "B", "±", "change", "p")}
+	t := &render.Table{Title: group, Headers: []string{"A", "±", "B", "±", "change", "p"}}
 	for i := range c.Rows {
 		r := &c.Rows[i]
 		if r.CategoryHeading != group || r.Verdict == compare.Equal || !isComparisonRowShown(r) {
