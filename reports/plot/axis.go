@@ -62,8 +62,8 @@ func (u DisplayUnit) AxisLabel() string {
 	return "[" + u.symbol + "]"
 }
 
-// FitAxis is like FitLinearAxis, but makes the axis logarithmic if the positive values differ widely. Such an axis has a
-// place for 0, and its ticks name their unit. A linear axis of durations starts at 0.
+// FitAxis is like FitLinearAxis, but makes the axis logarithmic if the positive values differ widely. Such an axis
+// has a place for 0, and its ticks name their unit. A linear axis of durations starts at 0.
 func FitAxis(a *plot.Axis, unit string, values []float64) DisplayUnit {
 	const minLogRatio = 20 // of the largest to the smallest value
 	high := slices.Max(values)

@@ -48,34 +48,20 @@ func (a AgreementChart) Figure(fitPoints []CalibrationPoint) *Figure {
 	p := NewPanel()
 	p.X.Label.Text = a.XLabel
 	p.Y.Label.Text = a.YLabel
-	p.X.Scale = plot.LogScale{}
-	p.Y.Scale = plot.LogScale{}
-	p.X.Tick.Marker = LogTicks{a.Unit}
-	p.Y.Tick.Marker = LogTicks{a.Unit}
 	low, high = low/1.3, high*1.3
 	band := a.BandFactor
-	p.Add(
-		&plotter.Polygon{
-			XYs: []plotter.XYs{
-				{
-					{X: low, Y: low / band},
-					{X: high, Y: high / band},
-					{X: high, Y: high * band},
-					{X: low, Y: low * band},
-				},
-			},
-			Color: TranslucentBlue,
-		},
-		&plotter.Line{
-			XYs:   plotter.XYs{{X: low, Y: low}, {X: high, Y: high}},
-			Color: MutedColour, Width: 0.8,
-		},
-	)
+	outline := plotter.XYs{
+		{X: low, Y: low / band}, {X: high, Y: high / band}, {X: high, Y: high * band}, {X: low, Y: low * band},
+	}
+	p.Add(&plotter.Polygon{XYs: []plotter.XYs{outline}, Color: TranslucentBlue})
+	p.Add(&plotter.Line{XYs: plotter.XYs{{X: low, Y: low}, {X: high, Y: high}}, Color: MutedColour, Width: 0.8})
 	// Set the axis ranges last, because adding the band widens them.
-	p.X.Min = low
-	p.X.Max = high
-	p.Y.Min = low
-	p.Y.Max = high
+	for _, axis := range []*plot.Axis{&p.X, &p.Y} {
+		axis.Scale = plot.LogScale{}
+		axis.Tick.Marker = LogTicks{a.Unit}
+		axis.Min, axis.Max = low, high
+	}
+
 	f := &Figure{
 		Name: a.Name, Title: a.Title, Subtitle: a.Subtitle, Width: 560, Height: 480,
 		LegendEntries: []LegendEntry{AreaLegend(a.BandLabel, TranslucentBlue)},

@@ -21,21 +21,20 @@ import (
 // such series.
 func WritesLeadChart(set *result.Set) *Figure {
 	return shortfallChart(set, "Produced and acknowledged records", "records/s", "writes recover",
-		earliestEndOfLongestStall(set), (&timeChartBuilder{set: set}).writeLines())
+		earliestEndOfLongestStall(set), writeLines(set))
 }
 
 // RequestsLeadChart plots sent against answered requests. It returns nil if the result has no such
 // series.
 func RequestsLeadChart(set *result.Set) *Figure {
 	return shortfallChart(set, "Sent and answered requests", "requests/s", "requests recover", 0,
-		(&timeChartBuilder{set: set}).requestLines())
+		requestLines(set))
 }
 
 // WrongResultsLeadChart plots the rate of wrong results that reach users. It returns nil if the result
 // has no such series.
 func WrongResultsLeadChart(set *result.Set) *Figure {
-	line := (&timeChartBuilder{set: set}).wrongResultsLine()
-	return newLeadChart(set, "requests/s", line).toLeadFigure(set, "Wrong results that reach users")
+	return newLeadChart(set, "requests/s", wrongResultsLine(set)).toLeadFigure(set, "Wrong results that reach users")
 }
 
 // shortfallChart plots an offered rate and a served rate, in this order, and marks the time from
@@ -136,7 +135,7 @@ func shortfallEnd(offered, served *TimeSeries, loadEndSeconds float64) (atSecond
 // of its objective. It returns nil if the result has no such series.
 func LagLeadChart(set *result.Set, label string) *Figure {
 	name := metricname.LagTime + label
-	line := (&timeChartBuilder{set: set}).chartLineForSeries(name, LineLabel(name, "group"), Blue)
+	line := lineOf(set, name, LineLabel(name, "group"), Blue)
 	if !line.hasValues() {
 		return nil
 	}
@@ -149,7 +148,7 @@ func LagLeadChart(set *result.Set, label string) *Figure {
 	if at, found := CatchUpTime(set, label); found {
 		ch.addEvent(at.Seconds(), "caught up", green)
 	}
-	f := ch.toLeadFigure(set, "Consumer lag (age of the oldest unprocessed record)")
+	f := ch.toLeadFigure(set, lagTitle)
 	if worst := set.MaxOrZero(name); f != nil && set.Replications > 1 && worst > 1.2*peak {
 		f.HTMLCaption = "The line is the average of all runs. The worst run reached " +
 			formatChartValue(format.RoundSeconds(worst), "s") + "."

@@ -18,110 +18,102 @@ import (
 // ResultTimeCharts plots a result over time: record rates, lag, partition health, leaders and
 // broker load. Each chart marks the injected faults.
 func ResultTimeCharts(set *result.Set) []*Figure {
-	builder := timeChartBuilder{set: set}
-	builder.addChart("time-records", "Records per second", "records/s",
-		append(builder.writeLines(),
-			builder.chartLineForSeries(metricname.RecordsDelivered, "delivered", green, 4, 2))...)
-	builder.addChart("time-requests", "Requests per second", "requests/s", builder.requestLines()...)
-	if set.MeanOrZero(metricname.RequestsWrong) > 0 {
-		builder.addChart("time-wrong-results", "Wrong results per second", "requests/s", builder.wrongResultsLine())
+	figures := []*Figure{
+		timeFigure(set, "time-records", "Records per second", "records/s",
+			append(writeLines(set), lineOf(set, metricname.RecordsDelivered, "delivered", green, 4, 2))...),
+		timeFigure(set, "time-requests", "Requests per second", "requests/s", requestLines(set)...),
+		timeFigure(set, "time-wrong-results", "Wrong results per second", "requests/s", wrongResultsLine(set)),
+		figureByLabel(set, metricname.ServiceBusy, "service", "time-service-busy", "Busy threads by service", "ratio"),
+		figureByLabel(set, metricname.LagRecords, "group", "time-lag-records", "Consumer lag in records", "records"),
+		figureByLabel(set, metricname.LagTime, "group", "time-lag-time", lagTitle, "s"),
+		figureByLabel(set, metricname.ConsumersMembers, "group", "time-members", "Consumer group size", "members"),
+		timeFigure(set, "time-partitions", "Unhealthy partitions", "partitions",
+			lineOf(set, metricname.UnderReplicated, "under-replicated", SeriesPalette[4]),
+			lineOf(set, metricname.UnderMinISR, "under min ISR", Blue, 4, 2),
+			lineOf(set, metricname.Leaderless, "no leader", Orange)),
+		figureByLabel(set, metricname.Leaders, "broker", "time-leaders", "Partition leaders by broker", "partitions"),
+		figureByLabel(set, metricname.NetworkIn, "broker", "time-network-in", "Network in by broker", "bytes/s"),
+		figureByLabel(set, metricname.NetworkOut, "broker", "time-network-out", "Network out by broker", "bytes/s"),
+		figureByLabel(set, metricname.DiskWrite, "broker", "time-disk-write", "Disk writes by broker", "bytes/s"),
 	}
-	builder.addChartByLabel(metricname.ServiceBusy, "service", "time-service-busy", "Busy threads by service", "ratio")
-	builder.addChartByLabel(metricname.LagRecords, "group", "time-lag-records", "Consumer lag in records", "records")
-	builder.addChartByLabel(metricname.LagTime, "group", "time-lag-time",
-		"Consumer lag (age of the oldest unprocessed record)", "s")
-	builder.addChartByLabel(metricname.ConsumersMembers, "group", "time-members", "Consumer group size", "members")
-	builder.addChart("time-partitions", "Unhealthy partitions", "partitions",
-		builder.chartLineForSeries(metricname.UnderReplicated, "under-replicated", SeriesPalette[4]),
-		builder.chartLineForSeries(metricname.UnderMinISR, "under min ISR", Blue, 4, 2),
-		builder.chartLineForSeries(metricname.Leaderless, "no leader", Orange))
-	builder.addChartByLabel(metricname.Leaders, "broker", "time-leaders", "Partition leaders by broker", "partitions")
-	builder.addChartByLabel(metricname.NetworkIn, "broker", "time-network-in", "Network in by broker", "bytes/s")
-	builder.addChartByLabel(metricname.NetworkOut, "broker", "time-network-out", "Network out by broker", "bytes/s")
-	builder.addChartByLabel(metricname.DiskWrite, "broker", "time-disk-write", "Disk writes by broker", "bytes/s")
-	return builder.figures
+	return slices.DeleteFunc(figures, func(f *Figure) bool { return f == nil })
 }
 
-// A timeChartBuilder collects the time charts of one result.
-type timeChartBuilder struct {
-	set     *result.Set
-	figures []*Figure
-}
+const lagTitle = "Consumer lag (age of the oldest unprocessed record)"
 
-// chartLineForSeries returns a chart line for the named series. The line has no data if the result lacks the
-// series.
-func (b *timeChartBuilder) chartLineForSeries(name, label string, colour color.NRGBA, dashes ...vg.Length) ChartLine {
+// lineOf returns a chart line for the named series. The line has no data if the result lacks the series.
+func lineOf(set *result.Set, name, label string, colour color.NRGBA, dashes ...vg.Length) ChartLine {
 	l := ChartLine{Label: label, Colour: colour, DashPattern: dashes}
-	if at, found := b.set.SeriesByName(name); found {
-		l.TimeSeries = SeriesFromResult(b.set, at)
+	if series, found := set.SeriesByName(name); found {
+		l.TimeSeries = SeriesFromResult(set, series)
 	}
 	return l
 }
 
 // writeLines returns the rates of produced and of acknowledged records.
-func (b *timeChartBuilder) writeLines() []ChartLine {
+func writeLines(set *result.Set) []ChartLine {
 	return []ChartLine{
-		b.chartLineForSeries(metricname.RecordsGenerated, "produced", Orange),
-		b.chartLineForSeries(metricname.RecordsAcked, "acknowledged", Blue),
+		lineOf(set, metricname.RecordsGenerated, "produced", Orange),
+		lineOf(set, metricname.RecordsAcked, "acknowledged", Blue),
 	}
 }
 
 // requestLines returns the rates of sent and of answered requests.
-func (b *timeChartBuilder) requestLines() []ChartLine {
+func requestLines(set *result.Set) []ChartLine {
 	return []ChartLine{
-		b.chartLineForSeries(metricname.RequestsTotal, "sent", Orange),
-		b.chartLineForSeries(metricname.RequestsAnswered, "answered", Blue),
+		lineOf(set, metricname.RequestsTotal, "sent", Orange),
+		lineOf(set, metricname.RequestsAnswered, "answered", Blue),
 	}
 }
 
-// wrongResultsLine returns the rate of wrong results, with its range over the runs.
-func (b *timeChartBuilder) wrongResultsLine() ChartLine {
-	line := b.chartLineForSeries(metricname.RequestsWrong, "wrong results", Orange)
-	line.addRangeOverRuns(b.set, TranslucentOrange)
+// wrongResultsLine returns the rate of wrong results, with its range over the runs. It has no data if none is wrong.
+func wrongResultsLine(set *result.Set) (line ChartLine) {
+	if set.MeanOrZero(metricname.RequestsWrong) > 0 {
+		line = lineOf(set, metricname.RequestsWrong, "wrong results", Orange)
+		line.addRangeOverRuns(set, TranslucentOrange)
+	}
 	return line
 }
 
-func (b *timeChartBuilder) addChart(name, title, unit string, lines ...ChartLine) *Figure {
-	ch := NewTimeChart(&b.set.About, unit, lines...)
-	ch.Markers = append(ch.Markers, alertMarkers(b.set)...)
-	f := ch.ToFigure(name, title, subtitleOf(b.set))
-	if f != nil {
-		b.figures = append(b.figures, f)
-	}
-	return f
+// timeFigure plots lines with the result's faults and alerts. It returns nil if no line has data.
+func timeFigure(set *result.Set, name, title, unit string, lines ...ChartLine) *Figure {
+	ch := NewTimeChart(&set.About, unit, lines...)
+	ch.Markers = append(ch.Markers, alertMarkers(set)...)
+	return ch.ToFigure(name, title, subtitleOf(set))
 }
 
 // MaxLinesPerChart is the maximum number of lines in one chart. More lines could not be
 // distinguished.
 const MaxLinesPerChart = 24
 
-// addChartByLabel adds a chart of the metric named base, with one line for each value of the label
+// figureByLabel plots the metric named base, with one line for each value of the label
 // key, such as each broker. A chart with a single line also shows its min-max band. If there are
 // too many lines, only those with the highest peaks are shown.
-func (b *timeChartBuilder) addChartByLabel(base, key, name, title, unit string) {
+func figureByLabel(set *result.Set, base, key, name, title, unit string) *Figure {
 	var lines []ChartLine
-	all := SeriesWithLabel(b.set, base, key)
+	all := SeriesWithLabel(set, base, key)
 	for n, s := range seriesWithHighestPeaks(all) {
-		l := b.chartLineForSeries(s.Name, LineLabel(s.Name, key), SeriesPalette[n%len(SeriesPalette)])
+		l := lineOf(set, s.Name, LineLabel(s.Name, key), SeriesPalette[n%len(SeriesPalette)])
 		if n >= len(SeriesPalette) {
 			l.DashPattern = append(l.DashPattern, vg.Length(1+n/len(SeriesPalette)), 2)
 		}
 		lines = append(lines, l)
 	}
 	if len(lines) == 1 {
-		lines[0].addRangeOverRuns(b.set, TranslucentBlue)
+		lines[0].addRangeOverRuns(set, TranslucentBlue)
 	}
-	f := b.addChart(name, title, unit, lines...)
+	f := timeFigure(set, name, title, unit, lines...)
 	if f != nil && len(lines) < len(all) {
 		note := fmt.Sprintf("top %d of %s", len(lines), format.Count(len(all), key))
 		f.Subtitle = f.Subtitle + "; " + note
 		f.HTMLCaption = note
 	}
 	// Several lines have no band that would show the worst run.
-	if f != nil && len(lines) > 1 && b.set.Replications > 1 {
-		f.HTMLCaption = strings.TrimPrefix(f.HTMLCaption+"; averaged over the "+runNoun(b.set)+
-			"s, so peaks are lower than in the worst "+runNoun(b.set), "; ")
+	if f != nil && len(lines) > 1 && set.Replications > 1 {
+		f.HTMLCaption = strings.TrimPrefix(f.HTMLCaption+"; averaged over the "+runNoun(set)+
+			"s, so peaks are lower than in the worst "+runNoun(set), "; ")
 	}
+	return f
 }
 
 // SeriesWithLabel returns the time series of the metric named base that have a label with the given

@@ -52,8 +52,8 @@ func Build(run *models.Recording, about *result.About, title, note string) playb
 	return *s
 }
 
-// endRebalancesWithAssignments extends each rebalance until the consumers have received their partitions. The coordinator
-// finishes a response earlier, and the player, which stops at that event, would show all consumers as idle.
+// endRebalancesWithAssignments extends each rebalance until the consumers have received their partitions. The
+// coordinator finishes just before that, so the player, which stops at the event, would show all consumers as idle.
 func endRebalancesWithAssignments(g *playback.Group) {
 	const maxResponseTime = 500 // in milliseconds, with a wide margin for distant consumers
 	t := g.Rebalancing

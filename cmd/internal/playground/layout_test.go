@@ -42,7 +42,7 @@ faults: [{at: 7 s, kind: broker_pause, target: broker 1, duration: 12 s}]
 objectives: ["records.lost.acked{topic=CLICKS} == 0"]
 `)
 
-// simulateCrowdedDay returns a day of longNames whose lag spans many powers of ten, which crowds the axes of its charts.
+// simulateCrowdedDay returns a day of longNames whose lag spans many powers of ten, which crowds its axes.
 func simulateCrowdedDay(t *testing.T) *result.Set {
 	t.Helper()
 	text := strings.NewReplacer("duration: 30 s", "duration: 24 h", "at: 7 s", "at: 12 h",

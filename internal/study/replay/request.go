@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 // An ExplainRequest selects the metrics to explain, and the run to explain or trace.
@@ -44,40 +45,33 @@ func (q ExplainRequest) metricGroups() ([][]string, error) {
 		}, nil
 	}
 
-	var groups [][]string
-	for name := range strings.SplitSeq(q.MetricNames, ",") { // name: a word of --explain
-		switch name {
-		case selectAllMetrics:
-			for _, metric := range explain.ExplainableMetrics {
-				groups = append(groups, []string{metric})
-			}
-			continue
-		case "loss":
-			groups = append(groups, explain.LossMetrics)
-			continue
-		case "duplicate":
-			groups = append(groups, explain.DuplicateMetrics)
-			continue
-		case "requests":
-			groups = append(groups, explain.UnansweredRequestMetrics)
-			continue
-		case "stall":
-			name = metricname.ProduceStall
-		case "lag":
-			name = metricname.LagTime
-		case explain.AutoscalerPseudoMetric:
-			continue // Skip "autoscaler", which is not a metric; explainScaling handles it.
-		}
+	groupsByWord := map[string][][]string{
+		selectAllMetrics: slices.Collect(slices.Chunk(explain.ExplainableMetrics, 1)),
+		"loss":           {explain.LossMetrics},
+		"duplicate":      {explain.DuplicateMetrics},
+		"requests":       {explain.UnansweredRequestMetrics},
+		"stall":          {{metricname.ProduceStall}},
+		"lag":            {{metricname.LagTime}},
 
-		metric := name
-		if !slices.Contains(explain.ExplainableMetrics, metric) {
-			metric = "records." + name
-		}
-		if !slices.Contains(explain.ExplainableMetrics, metric) {
+		explain.AutoscalerPseudoMetric: nil, // It is not a metric; explainScaling handles it.
+	}
+
+	var groups [][]string
+	for word := range strings.SplitSeq(q.MetricNames, ",") {
+		named, isKnown := groupsByWord[word]
+		i := slices.IndexFunc(
+			explain.ExplainableMetrics,
+			func(m string) bool { return m == word || m == "records."+word },
+		)
+		switch {
+		case isKnown:
+			groups = append(groups, named...)
+		case i >= 0:
+			groups = append(groups, []string{explain.ExplainableMetrics[i]})
+		default:
 			return nil, fmt.Errorf("--explain=%s is not recognized; use all, loss, duplicate, stall, lag, requests, "+
-				"autoscaler or one of %s", name, strings.Join(explain.ExplainableMetrics, ", "))
+				"autoscaler or one of %s", word, strings.Join(explain.ExplainableMetrics, ", "))
 		}
-		groups = append(groups, []string{metric})
 	}
 	return groups, nil
 }
@@ -120,17 +114,19 @@ func firstSubject(
 	causes []result.Subject,
 ) (result.Subject, bool) {
 	for _, metric := range metrics {
-		if i := slices.IndexFunc(
-			causes,
-			func(s result.Subject) bool { return result.BaseName(s.Metric) == metric },
-		); i >= 0 {
-			return causes[i], true
+		if cause, found := lists.Find(causes, isAbout(metric)); found {
+			return cause, true
 		}
 		if subject, found := explain.SubjectOf(spec, set, metric); found {
 			return subject, true
 		}
 	}
 	return result.Subject{}, false
+}
+
+// isAbout returns a predicate for the subjects of a metric, with any labels.
+func isAbout(metric string) func(result.Subject) bool {
+	return func(s result.Subject) bool { return result.BaseName(s.Metric) == metric }
 }
 
 func hasSubject(subjects []result.Subject, metric string) bool {

@@ -135,11 +135,8 @@ func (r *Replayer) explainScaling(ctx context.Context, q ExplainRequest) ([]expl
 // unexplainedMetricHints lists the losses and duplicates that also occurred, with the flag that explains each.
 func unexplainedMetricHints(explained []result.Subject, set *result.Set, skippedRuns int) (hints []explain.Entry) {
 	for _, metric := range slices.Concat(explain.LossMetrics, explain.DuplicateMetrics) {
-		isExplained := slices.ContainsFunc(explained, func(s result.Subject) bool {
-			return result.BaseName(s.Metric) == metric
-		})
-		if n := slices.IndexFunc(explain.ValuesByRun(set, metric), func(v float64) bool { return v > 0 }); n >= 0 &&
-			!isExplained {
+		n := slices.IndexFunc(explain.ValuesByRun(set, metric), func(v float64) bool { return v > 0 })
+		if n >= 0 && !slices.ContainsFunc(explained, isAbout(metric)) {
 			hint := fmt.Sprintf("%s also occurred, first in run %d. Use --explain=%s to see why.",
 				metric, skippedRuns+n+1, strings.TrimPrefix(metric, "records."))
 			hints = append(hints, remark(hint))

@@ -69,7 +69,7 @@ for (const e of closed) e.open = false;
 return {width, figures, texts, spots, found: found.slice(0, 20)};
 })()`
 
-// CheckLayout fails the test if the open page has a problem of InspectLayout on a phone or a desktop, or too few charts.
+// CheckLayout fails the test if the open page has a problem of InspectLayout at either width, or too few charts.
 func (p *Page) CheckLayout(name string, minFigures int) {
 	p.t.Helper()
 	for _, width := range []int{400, 1280} {
