@@ -83,7 +83,7 @@ func TestLowerBoundOfTheWorstCaseSaysSoEverywhere(t *testing.T) {
 		terminalText(t, set), string(PlainText(200, WorstCaseSection(set.WorstCases))),
 		describeObserved(set, &set.Objectives[0]),
 	} {
-		text = strings.Join(strings.Fields(text), " ")
+		text = strings.ReplaceAll(oneLine(text), "≥", "at least")
 		if n := strings.Count(text, "9,000"); n == 0 || strings.Count(text, "at least 9,000") != n {
 			t.Errorf("got: %s", text)
 		}

@@ -98,8 +98,10 @@ func worstLossColumn(w *result.WorstCase, m result.LossMeasure) overviewColumn {
 		switch records, isProven := w.LossOfTopic(labels, m); {
 		case math.IsNaN(records):
 			return "", 0
+		case records > 0 && w.IsLowerBoundOfTopic(labels, m): // With "at least", the table would not fit in 80 columns.
+			return "≥ " + formatCount(records), records
 		case records > 0:
-			return format.AtLeastIf(w.IsLowerBoundOfTopic(labels, m), formatCount(records)), records
+			return formatCount(records), records
 		case isProven:
 			return "0 (proven)", 0
 		case w.IsLowerBoundOfTopic(labels, m):
