@@ -64,8 +64,10 @@ func (t *Table) decidingColumn() *Column {
 	return best
 }
 
+// hasVerdict reports whether an option with a known figure has a verdict. The plot leaves out the others.
 func (c *Column) hasVerdict(v result.Verdict) bool {
-	return slices.ContainsFunc(c.Cells, func(x Cell) bool { return x.Verdict != nil && *x.Verdict == v })
+	matches := func(x Cell) bool { return x.Verdict != nil && *x.Verdict == v && !math.IsNaN(x.Value) }
+	return slices.ContainsFunc(c.Cells, matches)
 }
 
 // limitOf returns the strictest limit on a column, or NaN. A limit on the peak lag of all groups applies to each.
