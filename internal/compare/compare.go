@@ -180,7 +180,8 @@ func HasMatchingMetric(set *result.Set, pattern string) bool {
 // pattern may match either the metric's name or the row title (name plus statistic).
 func (m *selectedMetric) keepMatchingStatistics(patterns []string) {
 	m.statisticNames = lists.Filter(m.statisticNames, func(statistic string) bool {
-		return matchesAny(patterns, m.name) || matchesAny(patterns, (&Row{Metric: m.name, Statistic: statistic}).Title())
+		return matchesAny(patterns, m.name) ||
+			matchesAny(patterns, (&Row{Metric: m.name, Statistic: statistic}).Title())
 	})
 }
 

@@ -98,7 +98,7 @@ func (s *resolver) warnAboutPartitionLimit(g *scenario.Group, f *rawAutoscaler) 
 	if a.IsCappedByPartitions() {
 		maxMembers = min(maxMembers, all)
 	}
-	if useful := g.PodCountForConsumers(usable); maxMembers > useful && !g.IsShareGroup() {
+	if useful := g.PodCountForConsumers(usable); maxMembers > useful+s.spec.SparePods(g) && !g.IsShareGroup() {
 		s.warn(diag.AutoscalerMaxTooHigh, f.keyPosition("max"),
 			"the maximum of %s is more than the group's %s can keep busy, so %s would be idle; set max: %d",
 			g.FormatPodCount(maxMembers), format.Count(usable, "partition"), g.FormatPodCount(maxMembers-useful),

@@ -189,6 +189,20 @@ func (s *Spec) Caveats() []diag.Warning {
 	return all
 }
 
+// TargetsGroup reports whether a fault targets members of the named group.
+func (s *Spec) TargetsGroup(f *Fault, group string) bool {
+	return f.Target.Kind == TargetGroupMember && s.Groups[f.Target.Group].Name == group
+}
+
+// SparePods returns how many pods without a partition a group can use. One can take over from a pod that a fault
+// restarts or stops.
+func (s *Spec) SparePods(g *Group) int {
+	if slices.ContainsFunc(s.Faults, func(f Fault) bool { return s.TargetsGroup(&f, g.Name) }) {
+		return 1
+	}
+	return 0
+}
+
 // HasFaultOfKind reports whether any fault has one of the given kinds.
 func (s *Spec) HasFaultOfKind(kinds ...FaultKind) bool {
 	return slices.ContainsFunc(s.Faults, func(f Fault) bool { return slices.Contains(kinds, f.Kind) })

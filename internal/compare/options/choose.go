@@ -123,8 +123,8 @@ func isProbablyMissed(o *result.ObjectiveResult) bool {
 // findWeakerGuarantees compares the guarantees of a row with today's, as `kafkasim check` does.
 //
 // acks=all and a higher min.insync.replicas always tolerate fewer failed brokers. Such a trade of availability for
-// durability may be chosen if nothing else qualifies, provided that writes still survive one failed broker or zone. So may
-// a producer that no longer retries or blocks, which avoids stalls at the price of failed sends.
+// durability may be chosen if nothing else qualifies, provided that writes still survive one failed broker or zone. So
+// may a producer that no longer retries or blocks, which avoids stalls at the price of failed sends.
 func (r *Row) findWeakerGuarantees(today *scenario.Spec) {
 	if today == nil || r.Spec == nil || r.Spec == today {
 		return

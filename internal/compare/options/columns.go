@@ -358,7 +358,7 @@ func (t *Table) newMeasureColumn(m *measure, labels string, analysis scenario.An
 	return c
 }
 
-// addPlanColumn adds a figure that is calculated, and not simulated, unless no option has it. It is shown if it differs.
+// addPlanColumn adds a figure that is calculated, and not simulated, if any option has it. It is shown if it differs.
 func (t *Table) addPlanColumn(c Column, cellOf func(*Row) Cell) *Column {
 	c.Metric = c.Name
 	t.fill(&c, cellOf)
@@ -379,7 +379,8 @@ func (t *Table) addBillColumns() (isResized bool) {
 
 	add(billName, "bill per month", unitUSD, func(r *Row) float64 { return float64(r.USDPerMonth) }).isShown = true
 	add("price", "cluster without consumers", unitUSD, func(r *Row) float64 { return r.clusterPrice }).isShown = false
-	isResized = add("brokers", "brokers", "", func(r *Row) float64 { return nanIfZero(float64(r.brokerCount())) }).isShown
+	brokersOf := func(r *Row) float64 { return nanIfZero(float64(r.brokerCount())) }
+	isResized = add("brokers", "brokers", "", brokersOf).isShown
 	if !t.hasAutoscaler() {
 		add("pods", "consumer pods", "", func(r *Row) float64 { return r.billedHours / r.Spec.Duration.Hours() })
 	}
@@ -394,7 +395,12 @@ func (t *Table) hasAutoscaler() bool {
 func (t *Table) addCapacityColumns(isResized bool) {
 	add := func(name, title, unit string, cellOf func(*Row) Cell) *Column {
 		c := Column{
-			Name: name, Title: title, Unit: unit, Section: Capacity, direction: scenario.MoreIsBetter, isShown: isResized,
+			Name:      name,
+			Title:     title,
+			Unit:      unit,
+			Section:   Capacity,
+			direction: scenario.MoreIsBetter,
+			isShown:   isResized,
 		}
 		return t.addPlanColumn(c, func(r *Row) Cell {
 			if r.capacity == nil {

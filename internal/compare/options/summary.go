@@ -62,8 +62,8 @@ func (t *Table) describeChoice() string {
 	case t.TodayRow != nil && *t.TodayRow != *t.Recommended:
 		return "Choose " + r.Name + ": " + reason + r.describeSaving(t.Rows[*t.TodayRow].USDPerMonth, "") + "."
 	case t.keepsUnlistedToday():
-		return "Keep today's setting: it qualifies too" + t.unlistedToday.describeSaving(r.USDPerMonth, " than "+r.Name) +
-			", the best of the options."
+		saving := t.unlistedToday.describeSaving(r.USDPerMonth, " than "+r.Name)
+		return "Keep today's setting: it qualifies too" + saving + ", the best of the options."
 	case t.unlistedToday != nil && t.unlistedToday.USDPerMonth.Known() && t.unlistedToday.USDPerMonth != r.USDPerMonth:
 		reason += r.describeSaving(t.unlistedToday.USDPerMonth, " than today")
 	case len(others) > 0:
@@ -244,8 +244,8 @@ func (t *Table) Summary() (lines render.SummaryList) {
 		lines = addLine(lines, "Getting there", t.Rows[1].describeSteps(t.today))
 	}
 	if slices.ContainsFunc(t.Sets(), t.Rows[0].Set.DiffersInAcksAll) {
-		lines = addLine(lines, "Trade-off", "With acks=all, a failed follower stalls writes too, until it leaves the ISR. "+
-			"Otherwise only a failed leader does.")
+		lines = addLine(lines, "Trade-off", "With acks=all, a failed follower stalls writes too, until it leaves "+
+			"the ISR. Otherwise only a failed leader does.")
 	}
 	return lines
 }
@@ -404,7 +404,8 @@ func (t *Table) addCapacityNotes() {
 			texts = append(texts, "Room to grow is limited by "+r.capacity.FirstLimit+".")
 		}
 		if len(r.behindWithoutZone) > 0 {
-			texts = append(texts, "Without a zone's pods, the lag of "+format.List(r.behindWithoutZone)+" grows at the peak.")
+			groups := format.List(r.behindWithoutZone)
+			texts = append(texts, "Without a zone's pods, the lag of "+groups+" grows at the peak.")
 		}
 		return texts
 	}

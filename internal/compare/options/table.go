@@ -187,7 +187,7 @@ func NewTable(in Input) *Table {
 	return t
 }
 
-// MayKeepUnlistedToday reports whether today's file is not among the options, and may cost less than the recommended one.
+// MayKeepUnlistedToday reports whether today's file is not among the options, and may cost less than the best.
 // The caller should then judge it, and call SetUnlistedToday.
 func (t *Table) MayKeepUnlistedToday() bool {
 	return t.unlistedToday != nil && t.unlistedToday.USDPerMonth < t.Rows[*t.Recommended].USDPerMonth

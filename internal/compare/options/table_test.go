@@ -247,7 +247,10 @@ func TestSurvivalNeedsCapacityAndReplicas(t *testing.T) {
 func TestSurvivalOfAZoneCountsTheConsumers(t *testing.T) {
 	t.Parallel()
 	const rate = "producers.p.rate=15 MB/s"
-	table := tableOf(newOption(t, "today", []string{rate}), newOption(t, "lean", []string{rate, "consumers.g.members=2"}))
+	table := tableOf(
+		newOption(t, "today", []string{rate}),
+		newOption(t, "lean", []string{rate, "consumers.g.members=2"}),
+	)
 
 	got := lists.Map(table.Column("survives.zone").Cells, func(c Cell) string { return c.Text })
 	if want := []string{"yes", "yes, with lag"}; !slices.Equal(got, want) {

@@ -76,7 +76,8 @@ func findSeries(set *result.Set, kind Quantity, group string) (all []*result.Ser
 		name := set.Series[i].Name
 		own, _ := result.LabelValue(name, "group")
 		_, isOfPartition := result.LabelValue(name, "partition")
-		if result.BaseName(name) == wanted && isOfPartition == (kind == MaxPartitionLag) && (group == "" || own == group) {
+		if result.BaseName(name) == wanted && isOfPartition == (kind == MaxPartitionLag) &&
+			(group == "" || own == group) {
 			all = append(all, &set.Series[i])
 		}
 	}

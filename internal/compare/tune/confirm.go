@@ -104,7 +104,7 @@ func noCaution() caution { return caution{1, map[*kind]float64{}} }
 
 // avoidSettingsLike is for a trial that was rejected for an effect that single runs lack, such as that of a window.
 //
-// Near a limit, a small effect explains that, and all settings need more room. Far from it, the cause is the way in which
+// Near a limit, a small effect explains that, and all settings need more room. Far from it, the cause is how
 // this kind scales, such as too few pods at the peak. A lower lag is then no remedy, but more pods are.
 func (s *search) avoidSettingsLike(t *trial) {
 	const (

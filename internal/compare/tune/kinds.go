@@ -102,16 +102,7 @@ func (s *space) mostPods() int {
 	if g.IsShareGroup() {
 		return min(growthOfShareGroup*g.MaxPods(), s.spec.Clusters[g.Cluster].Config.Share.MaxSize/g.ConsumersPerPod())
 	}
-
-	// A pod without a partition can take over from one that restarts or fails.
-	index := s.spec.GroupIndex(g.Name)
-	hitsGroup := func(f scenario.Fault) bool {
-		return f.Target.Kind == scenario.TargetGroupMember && f.Target.Group == index
-	}
-	if slices.ContainsFunc(s.spec.Faults, hitsGroup) {
-		return s.podsForPartitions() + 1
-	}
-	return s.podsForPartitions()
+	return s.podsForPartitions() + s.spec.SparePods(g)
 }
 
 // podsForPartitions returns the largest size at which each consumer gets a partition.

@@ -52,7 +52,7 @@ type search struct {
 
 func (s *search) usedShare() float64 { return float64(s.spent) / float64(s.budget) }
 
-// passes reports whether a trial can still be recommended. The rejections of other settings do not count against today's.
+// passes reports whether a trial may be recommended. Rejections of other settings do not count against today's.
 func (s *search) passes(t *trial) bool {
 	isCautious := t.usage() <= s.allowedUsage && t.hours >= s.leastHours[t.kind]
 	return t.isConfirmed || (t.objection == "" && (isCautious || (t.setting == s.today && t.usage() <= 1)))

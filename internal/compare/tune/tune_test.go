@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/study/fixes"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/lists"
 )
@@ -264,5 +265,16 @@ func TestUnluckyFirstRunDoesNotCountAgainstToday(t *testing.T) {
 
 	if best := s.confirmBest(t.Context()); best != tried[0] || !tried[1].isConfirmed {
 		t.Errorf("the best is %+v; error: %v", best, s.err)
+	}
+}
+
+func TestSparePodGetsNoWarning(t *testing.T) {
+	t.Parallel()
+	for pods, want := range map[string]bool{"25": false, "26": true} {
+		spec, _ := load(t, "newsletter", "consumers.fulfilment.autoscaler={kind: fixed, min: "+pods+", max: "+pods+"}")
+		isTooHigh := func(p scenario.Problem) bool { return p.Kind == diag.AutoscalerMaxTooHigh }
+		if slices.ContainsFunc(spec.Warnings, isTooHigh) != want {
+			t.Errorf("with %s pods, the warnings are %v", pods, spec.Warnings)
+		}
 	}
 }

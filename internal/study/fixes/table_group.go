@@ -167,12 +167,8 @@ func brokerSideSetting(
 // stopsPods reports whether an autoscaler or a fault can shut down a pod of the group.
 func stopsPods(t *target) bool {
 	return isAutoscaled(t) || slices.ContainsFunc(t.spec.Faults, func(f scenario.Fault) bool {
-		return (f.Kind == scenario.ConsumerStop || f.Kind == scenario.RollingRestart) && targetsGroup(t, &f)
+		return (f.Kind == scenario.ConsumerStop || f.Kind == scenario.RollingRestart) && t.spec.TargetsGroup(&f, t.name)
 	})
-}
-
-func targetsGroup(t *target, f *scenario.Fault) bool {
-	return f.Target.Kind == scenario.TargetGroupMember && t.spec.Groups[f.Target.Group].Name == t.name
 }
 
 // canBeKilledInPoll reports whether a poll can outlast the grace period of a stopping pod.
@@ -276,7 +272,7 @@ func outlastRestart(t *target, _ value) overrides {
 	const margin = 1.5 // The session starts at the last heartbeat, and startup times vary.
 	var downtime time.Duration
 	for i := range t.spec.Faults {
-		if f := &t.spec.Faults[i]; f.Kind == scenario.RollingRestart && targetsGroup(t, f) {
+		if f := &t.spec.Faults[i]; f.Kind == scenario.RollingRestart && t.spec.TargetsGroup(f, t.name) {
 			downtime = max(downtime, f.Duration+t.group.Startup)
 		}
 	}
