@@ -242,12 +242,12 @@ func (s *search) priority(k *kind) float64 {
 }
 
 // hasConverged reports whether the last generations of a kind have gained less than 1 %. A kind that scales on its load
-// does not oscillate, so its cost is smooth and a few generations suffice to tell.
+// has a smoother cost, so it gets fewer while another kind is cheaper.
 func (s *search) hasConverged(k *kind) bool {
 	const gain = 1.01
-	recent := 3 * generationSize
-	if k.scalesOnLag() {
-		recent = 8 * generationSize
+	recent := 8 * generationSize
+	if best := s.choose(s.trials); best != nil && best.kind != k && !k.scalesOnLag() {
+		recent = 3 * generationSize
 	}
 
 	all := s.trialsOf(k)
