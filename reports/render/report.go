@@ -131,12 +131,9 @@ func isProblemChart(set *result.Set, name string) bool {
 	return false
 }
 
-// assumptionBlocks returns the footnotes on a result's evidence, compression and settings.
+// assumptionBlocks returns the footnotes on a result's evidence and bounds.
 func assumptionBlocks(set *result.Set) []Block {
-	notes := []string{describeMissingEvidence(result.ListUnmeasured(set)), set.About.Compression}
-	if set.About.Settings != "" {
-		notes = append(notes, "Settings: "+set.About.Settings+".")
-	}
+	notes := []string{describeMissingEvidence(result.ListUnmeasured(set))}
 	if set.LossBoundAssumesELR && summarizeAssumedELR(set) == nil {
 		notes = append(notes, format.Sentence(result.DescribeAssumedELR("the loss bound of 0")))
 	}

@@ -77,7 +77,7 @@ func summarize(set *result.Set, findings []finding) (d *Document, continued []Se
 		causes,
 		NewSection("", append(notes, summarizeAssumptions(set)...)),
 	}
-	d.Sections = []Section{worstPath, warnings}
+	d.Sections = []Section{worstPath, warnings, settingsSection(&set.About)}
 
 	d.AddHardwareGuess(set.HardwareGuess)
 	if set.Partial {
@@ -137,6 +137,12 @@ func (d *Document) listWarnings(set *result.Set) (shown, more Section) {
 
 	return NewAnchoredSection("warnings", "Warnings", Bullets(StyleWarning, warnings...)),
 		foldedSection("more-warnings", moreWarningsTitle, Bullets(StyleWarning, rest...))
+}
+
+// settingsSection states how the scenario's compression and imported settings were read.
+func settingsSection(about *result.About) Section {
+	settings := format.Sentence(PrefixIfAny("Settings: ", about.Settings))
+	return NewSection("", Paragraphs(FaintParagraph, about.Compression, settings)...)
 }
 
 // runMetadata returns the origin (simulated or measured), run count, seed, scenario hash and
