@@ -179,7 +179,7 @@ func (gm *groupMetrics) recordLagFreePeriod(g *group, until sim.Time) {
 	}
 	gm.recordCommitStalls(g, until)
 	gm.callActivity.record(g, 0, true)
-	gm.lagPeak.Observe(time.Duration(until), 0, until <= gm.warmupEnd)
+	gm.lagPeak.Observe(time.Duration(g.now), 0, g.now <= gm.warmupEnd) // The lag is gone when the period begins.
 	gm.appendTimeSeriesPoints(g, until, 0, 0)
 }
 

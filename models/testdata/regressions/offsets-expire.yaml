@@ -13,3 +13,5 @@ faults: [{at: 1 d, kind: consumer_stop, target: members of billing, duration: 8 
 expect:
   - records.lost.skipped >= 34560000
   - records.lost.skipped < 34561000
+  # The reset ends the lag at once, although the group then keeps up without further events.
+  - max(lag.drain) < 1 min
