@@ -293,8 +293,8 @@ func mutations() []mutation {
 		{
 			description: "the flow model does not redeliver the uncommitted records of a paused consumer",
 			file:        "models/flow/consumers/ownership.go",
-			old:         "redelivered := earlier * share; redelivered > backlog.Epsilon {",
-			new:         "redelivered := earlier * share; redelivered > backlog.Epsilon && v.CommitAt != sim.Never {",
+			old:         "redelivered := done * share; redelivered > backlog.Epsilon {",
+			new:         "redelivered := done * share; redelivered > backlog.Epsilon && v.CommitAt != sim.Never {",
 			pkg:         flowTestPackage, testPattern: flowVsBatchTestPattern + "member-frozen$",
 		},
 		{

@@ -157,12 +157,6 @@ func (q *Queue) SetRanges(ranges []Range) {
 // Clear removes all records.
 func (q *Queue) Clear() { q.SetRanges(q.ranges[:0]) }
 
-// KeepLast drops records from the front of the queue until at most count are left.
-func (q *Queue) KeepLast(count float64) {
-	var few [4]Range
-	q.Take(q.recordCount-count, few[:0])
-}
-
 // CopyFrom replaces the contents of the queue with a copy of other.
 func (q *Queue) CopyFrom(other *Queue) {
 	q.ranges = append(q.ranges[:0], other.ranges[other.headIndex:]...)

@@ -12,8 +12,7 @@ import (
 // unevenArrivals holds what makes records reach a group's partitions at other rates than usual.
 type unevenArrivals struct {
 	flushes        []flush
-	nextDeliveryAt sim.Time  // time of the latest scheduled call of deliverFlushes
-	withheldShares []float64 // by partition, the share of new records that wait for a flush; nil if none ever did
+	nextDeliveryAt sim.Time // time of the latest scheduled call of deliverFlushes
 }
 
 // steeredTotal adjusts total, the stream's records since a partition was blocked, so that the partition's usual share
@@ -79,19 +78,7 @@ func (a *unevenArrivals) updateArrivalShares(g *group, stream int) {
 	}
 }
 
-// withhold changes the share of a partition's new records that wait in their producers.
-func (a *unevenArrivals) withhold(g *group, p int32, change float64) {
-	if a.withheldShares == nil {
-		a.withheldShares = make([]float64, len(g.partitions))
-	}
-	a.withheldShares[p] += change
-	if a.withheldShares[p] < backlog.Epsilon {
-		a.withheldShares[p] = 0
-	}
-	a.updateArrivalShare(g, p)
-}
-
-// updateArrivalShare applies the current gains and withheld share to a partition.
+// updateArrivalShare applies the current gains to a partition.
 func (a *unevenArrivals) updateArrivalShare(g *group, p int32) {
 	x := &g.partitions[p]
 	if x.blockedSince == sim.Never {
@@ -104,11 +91,8 @@ func (a *unevenArrivals) updateArrivalShare(g *group, p int32) {
 			continue
 		}
 		s.storeCurrentFractions()
-		share := s.usualFractionOfPartition(x.partitionNumber) * s.gain.MultipleOf(x.partitionNumber)
-		if a.withheldShares != nil {
-			share *= max(backlog.Epsilon, 1-a.withheldShares[p])
-		}
-		s.currentFractions[x.partitionNumber] = share
+		s.currentFractions[x.partitionNumber] = s.usualFractionOfPartition(x.partitionNumber) *
+			s.gain.MultipleOf(x.partitionNumber)
 	}
 	g.identical.isStale = true
 }

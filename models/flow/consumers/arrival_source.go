@@ -22,10 +22,9 @@ type arrivalSource struct {
 	firstPartition   int32 // index of the topic's first partition in the group
 	isEvenlySpaced   bool
 	isRoundRobin     bool
-	chunkSize        float64 // records that drawRecords delivers at once; 1, or a divisor of runLength
-	recordsUntilNext float64 // expected number of records until the next chunk arrives
-	runLength        float64 // records that an instance sends to one partition in a row
-	hasLongRuns      bool
+	chunkSize        float64       // records that drawRecords delivers at once; 1, or a divisor of runLength
+	recordsUntilNext float64       // expected number of records until the next chunk arrives
+	runLength        float64       // records that an instance sends to one partition in a row
 	waitAfterRun     time.Duration // backlog that one run leaves at an idle member
 	instances        []stickyRun
 
@@ -72,7 +71,6 @@ func newArrivalSource(g *group, s *consumedStream, random *rng.Stream) arrivalSo
 	if instances > maxStickyInstances {
 		return source
 	}
-	source.hasLongRuns = source.runLength >= rate*minNoticeableRun.Seconds()
 	job := g.secondsPerRecord(&member{slowdownFactor: 1})
 	wait := max(0, source.runLength*(job-1/rate))
 	// Random arrivals also queue at a member that only just keeps up. The mean wait is that of an M/D/1 queue

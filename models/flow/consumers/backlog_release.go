@@ -19,9 +19,6 @@ type flush struct {
 	records  backlog.Range
 	span     timespan.Span // when the records reach the log
 	hasBegun bool
-	// withheldShare is the share of the partition's new records that join the flush until it begins.
-	withheldShare float64
-	withheldSince sim.Time
 }
 
 // scheduleReleases schedules the arrival of the records that waited in the write stalls of a group's topics.
@@ -48,7 +45,7 @@ func (st *Stage) scheduleReleases(g *group) {
 		if count := r.RecordFraction * s.RecordsBetween(from, r.To); p >= 0 && count >= 1 {
 			g.scheduleAction(r.To, func() {
 				records := backlog.Range{Count: count, From: from, To: r.To, Partition: p}
-				g.uneven.addFlushes(g, records, &r.Schedule, s.Config.DeliveryTimeout, false)
+				g.uneven.addFlushes(g, records, &r.Schedule, s.Config.DeliveryTimeout, wait.RequestTimeout)
 				g.uneven.scheduleFlushes(g)
 			})
 		}
@@ -90,20 +87,15 @@ func (a *unevenArrivals) releasePartition(g *group, r *effects.PartitionRelease)
 	records := backlog.Range{
 		Count: count, From: max(x.blockedSince, min(x.earliestAppendTime, g.now)), To: g.now, Partition: r.Partition,
 	}
-	g.uneven.addFlushes(g, records, &r.FlushSchedule, timeout, true)
+	g.uneven.addFlushes(g, records, &r.FlushSchedule, timeout, wait.StaleMetadata)
 	x.blockedSince = g.now
 }
 
-// addFlushes divides a backlog among the parts of a schedule. If withholds is set, the late parts also
-// hold back their new records.
+// addFlushes divides a backlog among the parts of a schedule. cause is what the late parts wait for.
 func (a *unevenArrivals) addFlushes(
-	g *group, held backlog.Range, f *effects.FlushSchedule, deliveryTimeout time.Duration, withholds bool,
+	g *group, held backlog.Range, f *effects.FlushSchedule, deliveryTimeout time.Duration, cause wait.Event,
 ) {
 	duration := timespan.Scale(time.Second, held.Count*f.SecondsPerRecord)
-	cause := wait.RequestTimeout // The producer was cut off from a partition that others could write.
-	if withholds {
-		cause = wait.StaleMetadata
-	}
 	g.waits.noteFlush(held.Partition, f.StallEnd.Add(f.Delays[len(f.Delays)-1]+duration), cause)
 	maxAge := min(deliveryTimeout, cmp.Or(f.LongestWait, deliveryTimeout))
 	for rest := f.Delays; len(rest) > 0; {
@@ -112,15 +104,9 @@ func (a *unevenArrivals) addFlushes(
 			n++
 		}
 		start := f.StallEnd.Add(rest[0])
-		share := float64(n) / float64(len(f.Delays))
 		x := flush{records: held, span: timespan.Span{From: start, To: start.Add(duration)}}
-		x.records.Count *= share
+		x.records.Count *= float64(n) / float64(len(f.Delays))
 		x.records.From = min(held.To, max(held.From, start.Add(-maxAge)))
-		if withholds && len(rest) < len(f.Delays) {
-			x.withheldShare = share
-			x.withheldSince = g.now
-			a.withhold(g, held.Partition, share)
-		}
 		a.flushes = append(a.flushes, x)
 		rest = rest[n:]
 	}
@@ -156,7 +142,6 @@ func (a *unevenArrivals) deliverFlushes(g *group) {
 		if f.span.From >= g.now {
 			continue
 		}
-		a.addWithheldRecords(g, f)
 		remainingTime := f.span.To.Sub(f.span.From)
 		sent := f.records
 		isSpread := remainingTime > setup.ShortestGroupStep || f.hasBegun
@@ -189,26 +174,6 @@ func (a *unevenArrivals) deliverFlushes(g *group) {
 		g.deliver(records)
 	}
 	a.scheduleFlushes(g)
-}
-
-// addWithheldRecords adds to a flush that begins now the records that its instances have held back since the
-// end of the stall. A blocked partition counts them itself.
-func (a *unevenArrivals) addWithheldRecords(g *group, f *flush) {
-	if f.withheldShare == 0 {
-		return
-	}
-	if x := &g.partitions[f.records.Partition]; x.blockedSince == sim.Never {
-		from := min(max(f.withheldSince, x.consumableAt), g.now)
-		for k := range g.streams {
-			if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
-				share := f.withheldShare * s.usualFractionOfPartition(x.partitionNumber)
-				f.records.Count += float64(share * s.unabortedRecordsBetween(from, g.now))
-			}
-		}
-		f.records.To = g.now
-	}
-	a.withhold(g, f.records.Partition, -f.withheldShare)
-	f.withheldShare = 0
 }
 
 // deliver adds records to the backlog of their partition, and reports whether a member can fetch them now.

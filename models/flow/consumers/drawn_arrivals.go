@@ -19,14 +19,12 @@ import (
 
 // drawnArrivals replaces a group's even flow of records with random arrivals where the difference
 // decides the lag. If records are rare or take long, a member is either idle or busy with a whole
-// record, and a rebalance waits for the busy ones. A producer without keys sends a long run of records
-// to one partition, and none to the others.
+// record, and a rebalance waits for the busy ones.
 //
 // Arrivals are drawn around the faults of members, and throughout a short run if their queues can affect events.
 // Meanwhile every member counts as lagging, so that its polls are simulated.
 type drawnArrivals struct {
 	sources        []arrivalSource // one per consumed stream; nil if the group's arrivals are never drawn
-	isPerRecord    bool            // single records are drawn; otherwise only the partition of each run is
 	hasEvictions   bool            // a slowdown makes a full poll exceed max.poll.interval.ms
 	isPermanent    bool
 	isActive       bool
@@ -54,9 +52,6 @@ const (
 	minSettlingTime       = 10 * time.Second
 	shortestDrawnStepTime = 500 * time.Millisecond
 
-	// minNoticeableRun is the duration from which the runs of a producer are drawn. With shorter runs,
-	// even the shortest step contains several of them.
-	minNoticeableRun = shortestDrawnStepTime / 2
 	// minNoticeableWait is the peak wait from which arrivals are drawn without a fault too. The
 	// sample of the fault-free lag (impact.GroupBaseline) lasts 6 s, so it contains a shorter backlog
 	// twice, but may cut off a longer one.
@@ -98,26 +93,26 @@ func (d *drawnArrivals) prepare(g *group, spec *scenario.Spec, seed uint64) {
 	}
 	// Each poll of a slowed member is a multiple of the previous one, so chance in the first small polls decides
 	// when it is evicted. With an even flow, all members would leave and rejoin together.
-	d.isPerRecord = hasLongJobs || rate <= maxRareRecordRate || (rate <= maxEvictedRecordRate && d.hasEvictions)
-	if !d.isPerRecord && !slices.ContainsFunc(sources, func(s arrivalSource) bool { return s.hasLongRuns }) {
+	if !hasLongJobs && rate > maxRareRecordRate && (rate > maxEvictedRecordRate || !d.hasEvictions) {
 		return
 	}
+
 	d.sources = sources
 	d.maxRanges = maxDrawnRanges
-	for k := 0; d.isPerRecord && k < len(sources); k++ {
+	for k := range sources {
 		d.maxRanges = max(d.maxRanges, int(maxDrawnRuns*min(sources[k].runLength, maxDrawnPollRecords)))
 	}
 	d.rangesByMember = make([][]backlog.Range, len(g.members))
 	d.settlingTime = max(minSettlingTime, settlingJobCount*min(job, time.Hour), longestWait)
 	d.shortestStep = min(max(job/stepsPerJob, longestWait/stepsPerJob/2, shortestDrawnStepTime), longestGroupStep)
 	d.remainingSteps = maxDrawnMemberSteps / max(1, len(g.members))
-	// The records within a run are evenly spaced, so runs never queue if one member can process the whole load.
-	drawsQueues := d.isPerRecord || rate*g.activeMemberCount() >= g.usualThroughput()
 	// The randomQueue is faster and more exact, but neither adds to the backlog of a fault nor evicts a member.
 	meetsEvents := hasLongJobs || len(g.faults) > 0 || min(peakWait, g.spec.FullPollTime()) >= g.processingLimit
-	d.isPermanent = hasQueues && drawsQueues && meetsEvents &&
-		loadEnd.Sub(0)/d.shortestStep <= time.Duration(d.remainingSteps/2)
+	d.isPermanent = hasQueues && meetsEvents && loadEnd.Sub(0)/d.shortestStep <= time.Duration(d.remainingSteps/2)
 }
+
+// isEnabled reports whether the group's arrivals are drawn at any time.
+func (d *drawnArrivals) isEnabled() bool { return d.sources != nil }
 
 func (g *group) activeMemberCount() float64 {
 	return float64(max(1, g.spec.ActiveMembers(len(g.members), len(g.partitions))))
@@ -176,7 +171,7 @@ func (g *group) highestMemberRate(ratesByStream []float64) (highest float64) {
 // evenUntil returns the time, at most end, from which arrivals must be drawn.
 func (d *drawnArrivals) evenUntil(g *group, end sim.Time) sim.Time {
 	switch {
-	case d.sources == nil || d.remainingSteps <= 0 || g.now >= g.timeline.loadEnd:
+	case !d.isEnabled() || d.remainingSteps <= 0 || g.now >= g.timeline.loadEnd:
 		return end
 	case d.isPermanent || g.now < d.activeUntil:
 		return g.now
@@ -217,7 +212,7 @@ func (d *drawnArrivals) stepLength(g *group, slice time.Duration) time.Duration 
 
 // beginStep draws the arrivals of the step that ends at next, if they are drawn at this time.
 func (d *drawnArrivals) beginStep(g *group, next sim.Time) {
-	if d.sources == nil {
+	if !d.isEnabled() {
 		return
 	}
 	if g.isDisturbed() {
@@ -234,15 +229,9 @@ func (d *drawnArrivals) beginStep(g *group, next sim.Time) {
 			g.markLagging(int32(i))
 		}
 	}
+	step := timespan.Span{From: g.now, To: next}
 	for k := range d.sources {
-		switch step := (timespan.Span{From: g.now, To: next}); {
-		case d.isPerRecord:
-			d.sources[k].drawRecords(g, step, g.arrivalsByStream[k], func(l backlog.Range) { d.deliver(g, l) })
-		case d.sources[k].hasLongRuns:
-			d.drawRuns(g, k, step)
-		default:
-			d.spreadEvenly(g, k, step)
-		}
+		d.sources[k].drawRecords(g, step, g.arrivalsByStream[k], func(l backlog.Range) { d.deliver(g, l) })
 	}
 	for _, ranges := range d.rangesByMember {
 		slices.SortStableFunc(ranges, func(a, b backlog.Range) int { return int(a.From - b.From) })
@@ -250,47 +239,6 @@ func (d *drawnArrivals) beginStep(g *group, next sim.Time) {
 	for _, p := range g.blockedPartitions {
 		if x := &g.partitions[p]; d.fillsBacklogOf(g, x) {
 			x.blockedSince = next
-		}
-	}
-}
-
-// drawRuns divides the records of stream k among the partitions that its instances write to.
-func (d *drawnArrivals) drawRuns(g *group, k int, step timespan.Span) {
-	instances := len(d.sources[k].instances)
-	for i := range instances {
-		rest := backlog.Range{Count: g.arrivalsByStream[k] / float64(instances), From: step.From, To: step.To}
-		for rest.Count > backlog.Epsilon {
-			run := d.sources[k].currentRun(g, i)
-			var first backlog.Range
-			first, rest = rest.Split(min(rest.Count, run.remainingRecords))
-			first.Partition = run.partition
-			run.remainingRecords -= first.Count
-			d.deliver(g, first)
-		}
-	}
-}
-
-// spreadEvenly delivers the records of stream k as an even flow, beside the runs of other streams.
-func (d *drawnArrivals) spreadEvenly(g *group, k int, step timespan.Span) {
-	s := &g.streams[k]
-	records := g.arrivalsByStream[k]
-	for _, i := range g.laggingMembers {
-		l := backlog.Range{
-			Count:     records * g.members[i].recordFractionByStream[k],
-			From:      step.From,
-			To:        step.To,
-			Partition: backlog.AllPartitions,
-		}
-		d.rangesByMember[i] = append(d.rangesByMember[i], l)
-	}
-	for _, p := range g.blockedPartitions {
-		if x := &g.partitions[p]; x.topicIndex == s.groupTopicIndex {
-			d.deliver(g, backlog.Range{
-				Count:     records * s.currentFractionOfPartition(x.partitionNumber),
-				From:      step.From,
-				To:        step.To,
-				Partition: p,
-			})
 		}
 	}
 }
@@ -319,10 +267,10 @@ func (d *drawnArrivals) isReceivedBy(m *member) bool {
 		len(m.brokerBacklog.Ranges())+len(m.fetchBuffer.Ranges()) < d.maxRanges
 }
 
-// round rounds an expected number of records to a whole number with the same mean, if
-// single records are drawn.
+// round rounds an expected number of records to a whole number with the same mean, while
+// arrivals are drawn.
 func (d *drawnArrivals) round(records float64) float64 {
-	if d.isActive && d.isPerRecord && records > 0 {
+	if d.isActive && records > 0 {
 		return math.Floor(records + d.random.Float64())
 	}
 	return records

@@ -97,7 +97,7 @@ func (g *group) scheduleFault(f *scenario.Fault, member int32, at sim.Time) sim.
 		endsAt = endsAt.Add(g.spec.Startup)
 	}
 	// A record that begins during the fault stays slow until it is done.
-	if ends == memberSlowdownEnds && !g.drawn.isPerRecord {
+	if ends == memberSlowdownEnds && !g.drawn.isEnabled() {
 		endsAt = max(endsAt,
 			at.Add(timespan.Scale(time.Second,
 				min(g.spec.Processing.Time.Seconds()*f.Factor, quantity.MaxDuration.Seconds()))))
@@ -205,7 +205,7 @@ func (g *group) changeMember(f *memberEvent) {
 	case memberSlowdownStarts:
 		m.slowdownFactor *= f.slowdownFactor
 		g.waits.noteSlowdown(g, f.member)
-		m.isNewlySlowed = g.drawn.hasEvictions && !g.drawn.isPerRecord
+		m.isNewlySlowed = g.drawn.hasEvictions && !g.drawn.isEnabled()
 		g.identical.isStale = true
 		g.slowedMemberCount++
 		g.hasBeenSlowed = true

@@ -85,12 +85,7 @@ func (o *openTransactions) drawPartitions(g *group, member int32, age time.Durat
 		if x.ownerIndex != member {
 			continue
 		}
-		records := 0.0
-		for k := range g.streams {
-			if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
-				records += s.currentFractionOfPartition(x.partitionNumber) * s.unabortedRateAt(g.now) * age.Seconds()
-			}
-		}
+		records := g.partitionRateAt(x, g.now) * age.Seconds()
 		// No record has arrived, assuming Poisson arrivals.
 		if g.members[member].unprocessedRecords() < 1 && g.random.Exp() >= records {
 			continue

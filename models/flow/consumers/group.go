@@ -176,9 +176,7 @@ type member struct {
 	// period in which the application does not call poll; empty unless the group protocol notices it
 	busy timespan.Span
 	// the length of a busy period from which the member is removed from the group
-	busyLimit time.Duration
-	// the latest of the uncommitted records, if they were processed in long polls
-	uncommittedPolls     backlog.Queue
+	busyLimit            time.Duration
 	hasFailedCommit      bool // the commit that was due after the last poll was not possible
 	hasExceededGrace     bool // its latest crash was the kill at the end of its grace period
 	isLagging            bool

@@ -118,7 +118,6 @@ func (g *group) copyProgress(i int32, t *identicalMembers) {
 	m.busy = x.busy
 	m.revokedRecordCount = x.revokedRecordCount
 	m.hasFailedCommit = x.hasFailedCommit
-	m.uncommittedPolls.CopyFrom(&x.uncommittedPolls)
 	m.uncommittedRecords += t.recordsProcessedPerMember
 	ended := x.pollEnd // end of the last completed poll
 	if x.pollRecordCount > 0 {

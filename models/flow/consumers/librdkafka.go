@@ -56,8 +56,7 @@ func (g *group) skipCallInProgress(m *member, v *rebalance.OwnershipChange) {
 	commitsFirst := g.commitsEachRecord() && g.commitTiming == scenario.CommitBeforeProcessing
 	if (!g.spec.StoresOffsetsBeforeProcessing() && !commitsFirst) || g.membership.Members[v.Member].Up ||
 		v.CommitAt != sim.Never ||
-		m.pollRecordCount > 0 || m.crashedAt == v.At ||
-		(g.drawn.isActive && g.drawn.isPerRecord) {
+		m.pollRecordCount > 0 || m.crashedAt == v.At || g.drawn.isActive {
 		return
 	}
 	m.crashedAt = v.At

@@ -350,7 +350,7 @@ func (gm *groupMetrics) recordPoll(g *group, member int32, at sim.Time) {
 			continue
 		}
 		end := at.Add(time.Duration(float64(took) * l.Count / m.pollRecordCount))
-		if g.drawn.isPerRecord && l.Count == 1 { // A whole record is delivered when its processing ends.
+		if g.drawn.isEnabled() && l.Count == 1 { // A whole record is delivered when its processing ends.
 			at = end
 		}
 		processed := timespan.Span{From: at, To: end}

@@ -73,15 +73,12 @@ func (g *group) revokePartition(v *rebalance.OwnershipChange) {
 		g.retries.passOnFailingRecord(g, v.Partition, v.Member)
 		g.skipCallInProgress(m, v)
 		done, since := g.processedSinceCommit(m, v)
-		m.uncommittedPolls.KeepLast(done)
-		earlier := max(0, done-m.uncommittedPolls.Count())
-		if redelivered := earlier * share; redelivered > backlog.Epsilon {
+		if redelivered := done * share; redelivered > backlog.Epsilon {
 			x.backlog = append(x.backlog, backlog.Range{
 				Count: redelivered, From: max(0, since), To: v.At, Partition: v.Partition, Redelivered: true,
 			})
 		}
-		x.backlog = m.uncommittedPolls.RemovePartition(v.Partition, share, x.backlog)
-		m.uncommittedRecords = earlier*(1-share) + m.uncommittedPolls.Count()
+		m.uncommittedRecords = max(0, done) * (1 - share)
 		x.backlog = g.returnInFlightRecords(v, m, share, x.backlog)
 		x.backlog = m.fetchBuffer.RemovePartition(v.Partition, share, x.backlog)
 		x.backlog = m.brokerBacklog.RemovePartition(v.Partition, share, x.backlog)

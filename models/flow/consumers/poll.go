@@ -7,7 +7,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
-	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -96,7 +95,7 @@ const minPollsToCombine = 8
 // time left. Otherwise it is 1.
 func (g *group) pollsToCombine(member int32, left time.Duration) float64 {
 	m := &g.members[member]
-	if g.isHung(member) || m.isInCommitOutage(g.now) || (g.drawn.isPerRecord && g.spec.Processing.Time >= minLongPoll) {
+	if g.isHung(member) || m.isInCommitOutage(g.now) || (g.drawn.isEnabled() && g.spec.Processing.Time >= minLongPoll) {
 		return 1
 	}
 	n := math.Floor(min(g.maxThroughput(m)*left.Seconds(), m.queuedRecords()) / g.maxPollRecords())
@@ -274,7 +273,6 @@ func (g *group) finishPoll(member int32) {
 			m.uncommittedRecords = m.pollEnd.Sub(due).Seconds() / g.secondsPerRecord(m)
 		}
 	}
-	g.rememberUncommittedPoll(m)
 	m.pollRecordCount = 0
 	m.revokedRecordCount = 0
 	m.currentPollRecords = m.currentPollRecords[:0]
@@ -287,23 +285,5 @@ func (g *group) commit(m *member, until sim.Time) (due sim.Time) {
 	due = m.nextCommitAt.Add(until.Sub(m.nextCommitAt).Truncate(interval))
 	m.uncommittedRecords = 0
 	m.nextCommitAt = due.Add(interval)
-	m.uncommittedPolls.Clear()
 	return due
-}
-
-// rememberUncommittedPoll keeps the partitions and creation times of a long poll that is not committed.
-// They can be much older than the last commit, and count as lag again if the poll is redelivered.
-// Windows track the event times of replays themselves (laggingReplay).
-func (g *group) rememberUncommittedPoll(m *member) {
-	if m.pollEnd.Sub(m.pollStart) < minLongPoll || m.uncommittedRecords <= 0 || g.state != nil ||
-		g.metrics.replayedRecords != nil {
-		return
-	}
-	for _, l := range m.currentPollRecords {
-		// revokePartition sets the way.
-		l.Redelivered = true
-		l.Way = way.None
-		m.uncommittedPolls.Add(l)
-	}
-	m.uncommittedPolls.KeepLast(m.uncommittedRecords)
 }

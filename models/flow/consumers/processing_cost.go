@@ -213,7 +213,7 @@ func (g *group) processingTimeAtCurrentSpeed(m *member, at sim.Time, records flo
 // pollTime returns how long a member needs for the records of a poll that it begins at the given time.
 func (g *group) pollTime(m *member, at sim.Time, records float64) time.Duration {
 	isLimitedByFetches := m.diskSecondsPerRecord > 0 || m.throttleSecondsPerRecord > 0
-	if g.drawn.isPerRecord && records > backlog.Epsilon && records <= maxDrawnPollRecords && !isLimitedByFetches {
+	if g.drawn.isEnabled() && records > backlog.Epsilon && records <= maxDrawnPollRecords && !isLimitedByFetches {
 		return g.drawn.drawPollTime(g, m, at, records, &g.drawn.random)
 	}
 	return g.processingTime(m, at, records)

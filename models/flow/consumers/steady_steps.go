@@ -20,7 +20,7 @@ const (
 // combineSteadySteps returns a multiple of the next step if the group's lag changes evenly for that long. Otherwise
 // it returns step. Most steps of an autoscaled group wait for a heartbeat, or have members at their capacity.
 func (g *group) combineSteadySteps(step time.Duration) time.Duration {
-	if g.now < g.metrics.warmupEnd || g.hasJustUnblockedPartition || g.drawn.sources != nil || g.failing.policy != nil {
+	if g.now < g.metrics.warmupEnd || g.hasJustUnblockedPartition || g.drawn.isEnabled() || g.failing.policy != nil {
 		return step
 	}
 	until := min(g.now.Add(longestSteadyStep), g.membership.NextEventTime(), g.metrics.nextTimeSeriesPoint())

@@ -317,7 +317,6 @@ func (g *group) runStep(next, measuredAt sim.Time, slice time.Duration) {
 		for k, w := range m.recordFractionByStream {
 			g.maxMemberShareByStream[k] = max(g.maxMemberShareByStream[k], w)
 		}
-		m.uncommittedPolls.Clear()
 		m.hasFailedCommit = false
 		return true
 	})

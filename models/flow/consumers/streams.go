@@ -53,7 +53,7 @@ func (s *consumedStream) currentFractionOfPartition(partition int) float64 {
 	return s.usualFractionOfPartition(partition)
 }
 
-// usualFractionOfPartition is like currentFractionOfPartition, if no records are moved or withheld.
+// usualFractionOfPartition is like currentFractionOfPartition, if no records are moved.
 func (s *consumedStream) usualFractionOfPartition(partition int) float64 {
 	if s.usualFractions != nil {
 		return s.usualFractions[partition]
@@ -99,6 +99,16 @@ func (g *group) meanRecordSize() float64 {
 		more += n * (float64(s.MeanRecordBytes) - size)
 	}
 	return max(1, size+more/max(records, 1))
+}
+
+// partitionRateAt returns how many records per second arrive in a partition.
+func (g *group) partitionRateAt(x *groupPartition, at sim.Time) (rate float64) {
+	for k := range g.streams {
+		if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
+			rate += float64(s.currentFractionOfPartition(x.partitionNumber) * s.unabortedRateAt(at))
+		}
+	}
+	return rate
 }
 
 // partitionArrivals returns the number of records that arrive in a partition during a period.

@@ -20,18 +20,12 @@ func (g *group) noteLaggingReplay(x *groupPartition, processed timespan.Span, re
 		return
 	}
 	to := processed.To
-	rate := 0.0
 	for _, l := range x.backlog {
 		if l.Count > backlog.Epsilon && (l.From != processed.From || l.To != processed.To) {
 			to = min(to, l.From)
 		}
 	}
-	for k := range g.streams {
-		if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
-			rate += float64(s.currentFractionOfPartition(x.partitionNumber) * s.unabortedRateAt(max(0, to-1)))
-		}
-	}
-	if rate > 0 {
+	if rate := g.partitionRateAt(x, max(0, to-1)); rate > 0 {
 		x.laggingReplay = laggingReplay{
 			processed,
 			timespan.Span{From: to.Add(-timespan.Scale(time.Second, min(records/rate, to.Sub(0).Seconds()))), To: to},

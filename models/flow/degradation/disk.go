@@ -5,15 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/flow/backlog"
-	"github.com/kafkasim/kafkasim/models/flow/recordstream"
-	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
-	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -42,20 +38,9 @@ const (
 	diskWarmup = time.Minute
 )
 
-// throttledDiskPeriods simulates the page cache of each broker whose disk slows down. Other faults
-// may hold back the writes that fill it, so it first samples the cluster with no throttled disk.
-func (st *Stage) throttledDiskPeriods(
-	clusterIndex int, faults []degradingFault, random rng.Stream,
-) (periods []throttledDiskPeriod, err error) {
-	if !slices.ContainsFunc(faults, func(f degradingFault) bool { return f.scenarioFault.Kind == scenario.SlowDisk }) {
-		return nil, nil
-	}
-	var unthrottled []Period
-	if slices.ContainsFunc(faults, func(f degradingFault) bool { return f.scenarioFault.Kind != scenario.SlowDisk }) {
-		if unthrottled, err = st.sampleDegradedPeriods(clusterIndex, faults, nil, &random); err != nil {
-			return nil, err
-		}
-	}
+// throttledDiskPeriods simulates the page cache of each broker whose disk slows down. The cache fills at the offered
+// rate, even if other faults hold back some of the writes.
+func (st *Stage) throttledDiskPeriods(clusterIndex int, faults []degradingFault) (periods []throttledDiskPeriod) {
 	for _, b := range st.Cluster.BrokersOf(clusterIndex) {
 		sharers := []kafka.BrokerID{b}
 		if st.Cluster.Broker(b).Hardware.DiskShared {
@@ -69,17 +54,16 @@ func (st *Stage) throttledDiskPeriods(
 			spans[i] = own[i].Span
 		}
 		for _, span := range timespan.Union(spans) {
-			periods = append(periods, st.simulateSlowDisk(b, sharers, own, span, unthrottled)...)
+			periods = append(periods, st.simulateSlowDisk(b, sharers, own, span)...)
 		}
 	}
-	return periods, nil
+	return periods
 }
 
 // simulateSlowDisk feeds a broker's load to the batch model's disk, and returns when the page cache
-// cannot take all of it. sharers are the brokers that write to the disk. unthrottled holds the
-// periods in which other faults may reduce that load.
+// cannot take all of it. sharers are the brokers that write to the disk.
 func (st *Stage) simulateSlowDisk(
-	broker kafka.BrokerID, sharers []kafka.BrokerID, faults []degradingFault, span timespan.Span, unthrottled []Period,
+	broker kafka.BrokerID, sharers []kafka.BrokerID, faults []degradingFault, span timespan.Span,
 ) (periods []throttledDiskPeriod) {
 	machine := *st.Cluster.Broker(broker).Hardware
 	machine.PageCache *= unit.Bytes(len(sharers))
@@ -87,21 +71,12 @@ func (st *Stage) simulateSlowDisk(
 	full := host.ThrottledDirtyBytes(&machine)
 	st.Cluster.SetPlacementToTime(span.From)
 	bytesPerRecord := st.hostedBytesPerRecord(sharers)
-	period := setup.NoIndex
-	appended := 1.0
 	for now := max(0, span.From.Add(-diskWarmup)); now < span.To; {
 		next := nextDiskStep(now, span)
-		if i := slices.IndexFunc(unthrottled, func(x Period) bool { return x.From <= now && now < x.To }); i != period {
-			period = i
-			appended = 1
-			if i >= 0 {
-				appended = st.appendedFraction(&unthrottled[i], sharers)
-			}
-		}
 		load := st.loadSpanOf(timespan.Span{From: now, To: next})
 		wanted := 0.0
 		for i, bytes := range bytesPerRecord {
-			wanted += appended * bytes * st.Streams[i].RecordsBetween(load.From, load.To) * float64(next-now) /
+			wanted += bytes * st.Streams[i].RecordsBetween(load.From, load.To) * float64(next-now) /
 				float64(load.To-load.From)
 		}
 		factor := slowdownFactorAt(faults, scenario.SlowDisk, now)
@@ -147,26 +122,6 @@ func nextDiskStep(now sim.Time, slow timespan.Span) sim.Time {
 		return min(slow.From, now.Add(time.Second))
 	}
 	return min(slow.To, now.Add(max(minDiskStep, min(now.Sub(slow.From)/20, slow.To.Sub(slow.From)/maxDiskSteps))))
-}
-
-// appendedFraction returns the fraction of the offered bytes that the given brokers append to their
-// logs during a period.
-func (st *Stage) appendedFraction(x *Period, brokers []kafka.BrokerID) float64 {
-	bytes := st.BytesByPartition(func(s *recordstream.Stream) float64 { return s.PeakRate(x.From, x.To) })
-	offered := backlog.Epsilon
-	missing := 0.0
-	for k, topic := range x.Request.Topics {
-		for n, r := range x.AtPeakLoad.Topics[k].Partitions {
-			p := st.Cluster.FirstPartition(topic.TopicIndex) + n
-			for _, b := range st.Cluster.Replicas(int32(p)) {
-				if slices.Contains(brokers, b) {
-					offered += bytes[p]
-					missing += float64(bytes[p] * r.AppendDeficit)
-				}
-			}
-		}
-	}
-	return 1 - missing/offered
 }
 
 // hostedBytesPerRecord returns, for each record stream, the mean bytes that one of its records adds

@@ -45,10 +45,7 @@ func (st *Stage) Simulate() error {
 			return err
 		}
 		faults = slices.Concat(busy, warmups[clusterIndex], faults)
-		disks, err := st.throttledDiskPeriods(clusterIndex, faults, random)
-		if err != nil {
-			return err
-		}
+		disks := st.throttledDiskPeriods(clusterIndex, faults)
 		periods, err := st.sampleDegradedPeriods(clusterIndex, faults, disks, &random)
 		if err != nil {
 			return err

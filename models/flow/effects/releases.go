@@ -1,12 +1,9 @@
 package effects
 
 import (
-	"math"
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/flow/timespan"
-	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -33,16 +30,6 @@ type PartitionRelease struct {
 type RecordRelease struct {
 	StreamStall
 	Schedule FlushSchedule
-}
-
-// ShiftForLeader adapts a schedule to a partition with the given leader. The sampled delays are those of the
-// connections to one broker. Other connections recover independently, so their delays lie in between.
-func (f *FlushSchedule) ShiftForLeader(leader kafka.BrokerID) {
-	sampled := slices.Clone(f.Delays)
-	_, fraction := math.Modf(float64(leader) * math.Phi) // spread evenly for any number of brokers
-	for i := 1; i < len(sampled)-1; i++ {
-		f.Delays[i] += timespan.Scale(min(sampled[i+1]-sampled[i], sampled[i]-sampled[i-1]), fraction-0.5)
-	}
 }
 
 // AddPartitionRelease adds the flush of the records that waited for one of a group's partitions.

@@ -26,7 +26,6 @@ type topicClients struct {
 	drawsRanges             bool  // the batch model would draw the records of all producers as ranges
 	distinctConsumerGroups  []scenario.Group
 	maxMembers              int           // of the largest group
-	needsShortFetches       []bool        // for each of distinctConsumerGroups; see waitsOnlyInReducedCluster
 	configIndexByGroup      []int         // for each group of the topic, an index into distinctConsumerGroups
 	names                   originalNames // of the first client with each configuration
 	maxRequestTimeout       time.Duration // longest time that any client waits for an unresponsive broker
@@ -70,7 +69,7 @@ func clientsByTopic(spec *scenario.Spec) []topicClients {
 	}
 	for i := range spec.Groups {
 		for _, t := range spec.Groups[i].Topics {
-			topics[t].addGroup(withGenericRack(spec, spec.Groups[i]), waitsOnlyInReducedCluster(spec, &spec.Groups[i]))
+			topics[t].addGroup(withGenericRack(spec, spec.Groups[i]))
 			kinds := topics[t].configIndexByGroup
 			topics[t].names.addOnce(reducedGroupName(kinds[len(kinds)-1]), spec.Groups[i].Name)
 		}
@@ -148,18 +147,16 @@ const evenSpreadKeyCount = 10_000
 
 // addGroup adds the consumer group g to the topic's clients, with zero processing time and a
 // session timeout that never expires.
-func (c *topicClients) addGroup(g scenario.Group, needsShortFetches bool) {
+func (c *topicClients) addGroup(g scenario.Group) {
 	c.maxMembers = max(c.maxMembers, g.MaxMembers())
 	g = StandaloneGroup(g)
 	g.Config.SessionTimeout = unreachableSessionTimeout
 	kind := 0
-	for kind < len(c.distinctConsumerGroups) &&
-		(c.needsShortFetches[kind] != needsShortFetches || !reflect.DeepEqual(c.distinctConsumerGroups[kind], g)) {
+	for kind < len(c.distinctConsumerGroups) && !reflect.DeepEqual(c.distinctConsumerGroups[kind], g) {
 		kind++
 	}
 	if kind == len(c.distinctConsumerGroups) {
 		c.distinctConsumerGroups = append(c.distinctConsumerGroups, g)
-		c.needsShortFetches = append(c.needsShortFetches, needsShortFetches)
 	}
 	c.configIndexByGroup = append(c.configIndexByGroup, kind)
 	c.maxRequestTimeout = max(c.maxRequestTimeout, g.Config.RequestTimeout)

@@ -98,7 +98,6 @@ type PartitionReplication struct {
 	// FollowerDeficit is the fraction of the appended records by which the slowest follower falls
 	// behind, and CommitDeficit is the same for the high watermark. They are 0 for a bounded lag.
 	FollowerDeficit, CommitDeficit float64
-	AppendDeficit                  float64 // fraction of the offered records by which the leader falls behind
 	// These are fractions of the time.
 	UnderReplicatedFraction, UnderMinISRFraction float64
 }

@@ -144,13 +144,10 @@ func (r *reducedDegradation) summarize(
 		}
 		for p, replicas := range r.spec.Topics[t].Assignment {
 			x := &partitions[p]
-			appends := sampledQueue{out: x.Appended}
-			for i, w := range x.Writes { // order: sums of integers
-				appends.add(&w.Offered, new(batch.Progress), nil)
+			for i, w := range x.Writes { // order: each writer has its own counts
 				topic.setAcked(i, p, r.spec.Topics[t].Partitions, afterWarmup(&w.Acked))
 			}
 			replication := PartitionReplication{
-				AppendDeficit:           appends.deficit(),
 				FollowerDeficit:         (&sampledQueue{in: x.Appended, out: x.Replicated}).deficit(),
 				CommitDeficit:           (&sampledQueue{in: x.Appended, out: x.Committed}).deficit(),
 				UnderReplicatedFraction: min(1, x.UnderReplicatedTime.Seconds()/r.measuredSeconds()),

@@ -388,7 +388,7 @@ func (r *reducedDegradation) addGroups() {
 	for i := range r.full.Groups {
 		original := &r.full.Groups[i]
 		var clients topicClients
-		clients.addGroup(withGenericRack(r.full, *original), false)
+		clients.addGroup(withGenericRack(r.full, *original))
 		g := clients.distinctConsumerGroups[0]
 		partitions := 0
 		g.Name = reducedGroupName(len(r.groupIndexes))

@@ -102,7 +102,6 @@ func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
 		Producers: s.reducedProducers(k, k.rate()*unit.Rate(topic.Partitions)),
 		Groups:    s.reducedGroups(k.topicIndex, topic.Partitions),
 	}
-	s.topicClientsByIndex[k.topicIndex].shortenIdleFetches(spec.Groups)
 	s.placeFollowerReaders(spec, k)
 	for _, f := range k.faults {
 		f.At += k.warmup
@@ -139,26 +138,6 @@ func commitPeriodically(g *scenario.Group) {
 	}
 	g.Commit = scenario.CommitAfterProcessing
 	g.KeepsSession = clientrules.OfConsumer(g.Client).RejoinsAsNewMember
-}
-
-// waitsOnlyInReducedCluster reports whether a group would wait for brokers that are idle only in
-// the reduced cluster. After a failed fetch, some libraries wait for the fetches from all brokers,
-// and an idle one takes the maximum wait.
-func waitsOnlyInReducedCluster(spec *scenario.Spec, g *scenario.Group) bool {
-	partitions := spec.PartitionCount(g.Topics)
-	return clientrules.OfConsumer(g.Client).FetchRetry == clientrules.RetryAllFetches &&
-		partitions >= g.Members*len(spec.Clusters[g.Cluster].Brokers)
-}
-
-// shortenIdleFetches keeps such groups from waiting. reduced is indexed like distinctConsumerGroups.
-func (c *topicClients) shortenIdleFetches(reduced []scenario.Group) {
-	const busyFetchWait = 100 * time.Millisecond // short compared with the backoffs between the attempts
-	for i := range reduced {
-		config := &reduced[i].Config
-		if c.needsShortFetches[i] {
-			config.FetchMaxWait = min(config.FetchMaxWait, busyFetchWait)
-		}
-	}
 }
 
 // WithoutLogCleanup disables compaction, retention and tiered storage, which the flow model simulates itself.

@@ -129,9 +129,6 @@ func (s *Sampler) topicProfiles(topic int, writes profile) (incident, baseline p
 	clients := &s.topicClientsByIndex[topic]
 	partitions := s.spec.Topics[topic].Partitions
 	writes.addSettings(clients.distinctConsumerGroups)
-	if slices.Contains(clients.needsShortFetches, true) {
-		writes.addSettings(clients.needsShortFetches)
-	}
 	incident = profile{writes.settings, slices.Clone(writes.sizes)}
 	baseline = profile{writes.settings, slices.Clone(writes.sizes)}
 	if len(clients.distinctConsumerGroups) > 0 { // See setMemberLayout.

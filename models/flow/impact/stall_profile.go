@@ -69,7 +69,7 @@ func (s *Sampler) stallProfile(topic int) string {
 	}
 
 	var p profile
-	p.addSettings(s.comparableTopic(topic), clients.isForwardedTo, clients.needsShortFetches)
+	p.addSettings(s.comparableTopic(topic), clients.isForwardedTo)
 	p.addSettings(min(clients.producerInstanceCount, fewInstances), s.partitionsPerMember(topic) < fewPartitions)
 
 	for _, x := range clients.distinctProducerConfigs {

@@ -151,7 +151,7 @@ func (st *Stage) applyCutOffOutcomes(
 				}
 				if s.ForwardingGroupIndex == setup.NoIndex && gap.To < c.runEnd &&
 					(t.outcomes == nil || t.outcomes[i].ProduceStall.To < stall.To/2) {
-					schedule := st.drawFlushSchedule(p, at, o.OutcomeOfStall(stall), []int{stream})
+					schedule := st.drawFlushSchedule(at, o.OutcomeOfStall(stall), []int{stream})
 					t.releases = append(t.releases, pendingRelease{len(st.Effects.WriteStalls()), schedule})
 				}
 				st.Effects.AddWriteStall(effects.StreamStall{

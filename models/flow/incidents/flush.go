@@ -24,12 +24,7 @@ func (st *Stage) flushesUnderLoad(at sim.Time, o *impact.Outcome) bool {
 
 // drawFlushSchedule returns how the given record streams send their records to a partition after an outcome's
 // longest stall.
-func (st *Stage) drawFlushSchedule(
-	partition int32,
-	at sim.Time,
-	o *impact.Outcome,
-	streams []int,
-) effects.FlushSchedule {
+func (st *Stage) drawFlushSchedule(at sim.Time, o *impact.Outcome, streams []int) effects.FlushSchedule {
 	end := at.Add(o.ProduceStall.To)
 	if !st.flushesUnderLoad(at, o) {
 		return effects.FlushSchedule{StallEnd: end, Delays: []time.Duration{0}}
@@ -40,9 +35,7 @@ func (st *Stage) drawFlushSchedule(
 		f.Delays = append(f.Delays, s.From-first+timespan.Scale(s.To-s.From, st.flushRandom.Float64()))
 	}
 	slices.Sort(f.Delays)
-	leader := st.Cluster.LeaderAt(partition, at)
 	stall := timespan.Span{From: at.Add(o.ProduceStall.From), To: f.StallEnd}
-	f.ShiftForLeader(leader)
 	f.LongestWait = stall.To.Sub(stall.From) + f.Delays[len(f.Delays)-1]
 	f.SecondsPerRecord = st.flushSecondsPerRecord(o, streams)
 	return f

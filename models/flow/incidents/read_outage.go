@@ -48,7 +48,7 @@ func (st *Stage) addPartitionReleases(r groupReading, at sim.Time, o *impact.Out
 	topic, _ := st.Cluster.TopicOf(r.partition)
 	for _, stall := range o.ProduceStalls() {
 		if one := o.OutcomeOfStall(stall); st.releasesGradually(topic, at, one) {
-			schedule := st.drawFlushSchedule(r.partition, at, one, st.StreamIndexesByTopic[topic])
+			schedule := st.drawFlushSchedule(at, one, st.StreamIndexesByTopic[topic])
 			st.Effects.AddPartitionRelease(r.group, effects.PartitionRelease{
 				FlushSchedule: schedule, Partition: r.index,
 			})

@@ -114,11 +114,8 @@ func (st *Stage) stallConsumers(cluster int, stalls []backlogStall) {
 		}
 		latencies := make([]stats.Sketch, len(g.DeliveryLatencyByTopic)) // Several groups may share the old list.
 		for k, t := range g.outcome.Spec.Topics {
-			recordsBetween := func(from, to sim.Time) (records float64) {
-				for _, i := range st.StreamIndexesByTopic[t] {
-					records += st.Streams[i].RecordsBetween(from, to)
-				}
-				return records
+			recordsBetween := func(from, to sim.Time) float64 {
+				return st.topicRecordsDuring(t, timespan.Span{From: from, To: to})
 			}
 			waits := g.Waits.DeliveryLatencyByTopic[k]
 			replicas := st.Spec.Topics[t].ReplicationFactor

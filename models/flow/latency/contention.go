@@ -41,9 +41,7 @@ func (st *Stage) sampleContentionLatencies(topic int) (all []contentionLatencies
 	least := 1.0
 	if !st.Spec.HasReplicaMoves() {
 		loadEnd, _ := st.LoadAndRunEnd()
-		for _, i := range st.StreamIndexesByTopic[topic] {
-			least += minContendedFraction * st.Streams[i].RecordsBetween(0, loadEnd)
-		}
+		least += minContendedFraction * st.topicRecordsDuring(topic, timespan.Span{To: loadEnd})
 	}
 	for kind := range catchup.ContentionKindCount {
 		c := &st.CatchUp.ContentionByTopic()[topic][kind]
@@ -109,11 +107,11 @@ func (st *Stage) addContendedGroupMetrics(g *Group, slowed *slowedShares) error 
 		if err != nil {
 			return err
 		}
-		total := backlog.Epsilon
+		total := backlog.Epsilon + st.topicRecordsDuring(
+			topic,
+			timespan.Span{From: sim.Time(st.Spec.Warmup), To: loadEnd},
+		)
 		n := st.groupIndexInTopic(g.outcome.Index, topic)
-		for _, i := range st.StreamIndexesByTopic[topic] {
-			total += st.Streams[i].RecordsBetween(sim.Time(st.Spec.Warmup), loadEnd)
-		}
 		for i := range all {
 			x := &all[i]
 			healthy, err := st.Sampler.Baseline(st.Ctx, topic, st.MeanPartitionRate(topic, x.Start))

@@ -17,10 +17,7 @@ import (
 // withLinkDelays returns a latency distribution in which each delay applies to its share of the
 // records.
 func withLinkDelays(latency *stats.Sketch, delays []producers.LinkDelay) stats.Sketch {
-	total := 0.0
-	for _, d := range delays {
-		total += d.Records
-	}
+	total := recordsOf(delays)
 	if total == 0 || !slices.ContainsFunc(delays, func(d producers.LinkDelay) bool { return d.Delay > 0 }) {
 		return *latency
 	}
@@ -34,6 +31,13 @@ func withLinkDelays(latency *stats.Sketch, delays []producers.LinkDelay) stats.S
 		sum.MergeScaled(&delayed, 1, float64(latency.Count())*d.Records/total)
 	}
 	return sum
+}
+
+func recordsOf(delays []producers.LinkDelay) (total float64) {
+	for _, d := range delays {
+		total += d.Records
+	}
+	return total
 }
 
 // GroupLinkDelay returns the mean time that links add until a group has read and forwarded a record.
@@ -118,10 +122,7 @@ func (st *Stage) addLinkLag(g *Group) {
 
 // roundTripsOf returns the delays of a producer's records on links as waits.
 func roundTripsOf(delays []producers.LinkDelay) (all []breakdown.Delay) {
-	total := 0.0
-	for _, d := range delays {
-		total += d.Records
-	}
+	total := recordsOf(delays)
 	for _, d := range delays {
 		if d.Delay > 0 && d.Records > 0 {
 			parts := wait.Parts{{State: wait.RoundTrip.On(wait.Producer), Seconds: d.Delay.Seconds()}}
@@ -133,11 +134,8 @@ func roundTripsOf(delays []producers.LinkDelay) (all []breakdown.Delay) {
 
 // explainLinkDelays adds the delays of a topic's records on links to the waits of a group.
 func (st *Stage) explainLinkDelays(g *Group, topicPosition int, delays []producers.LinkDelay) {
-	total := 0.0
+	total := recordsOf(delays)
 	spec := g.outcome.Spec
-	for _, d := range delays {
-		total += d.Records
-	}
 	own := st.GroupLinkDelay(spec)
 	fetch := st.Spec.RoundTripTime(spec.Location, spec.Cluster)
 	var all []breakdown.Delay
