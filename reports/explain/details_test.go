@@ -39,7 +39,8 @@ func TestRecoveryPointHasWaitOfMirror(t *testing.T) {
 	}
 }
 
-func TestCauseOfRootIsNotRepeated(t *testing.T) {
+// A report can show a further cause far from the first.
+func TestFurtherCauseIsCompleteByItself(t *testing.T) {
 	t.Parallel()
 	spec, set := simulate(t, "steady", "batch", "duration=30 s", "topics.t.replication_factor=1",
 		"producers.p.config.buffer.memory=200000",
@@ -47,7 +48,7 @@ func TestCauseOfRootIsNotRepeated(t *testing.T) {
 		"objectives=['max(lag.time) < 1 s']")
 	causes := explain.Causes(spec, set)
 	_, clause, _ := strings.Cut(causes[0].Why, ", because ")
-	if len(causes) < 2 || causes[1].Subject.Wait == nil || strings.Contains(causes[1].Why, clause) {
+	if len(causes) < 2 || causes[1].Subject.Wait == nil || !strings.Contains(causes[1].Why, ", because "+clause) {
 		t.Errorf("the causes are %q and %q", causes[0].Why, causes[len(causes)-1].Why)
 	}
 }
