@@ -19,7 +19,7 @@ func (p docPage) updatePictures(t *testing.T, dir string) {
 			continue
 		}
 		page := browser.New(t)
-		page.Resize(1280, 800)
+		page.Resize(1280, 1500) // the summary and the first charts
 		page.Open("file://" + report)
 		page.WaitFor("svg")
 		page.SaveScreenshot(filepath.Join(repoRoot, "docs", "images", picture[1]+".png"))

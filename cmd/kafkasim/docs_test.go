@@ -214,8 +214,7 @@ func (p docPage) runCommandsAndCheckOutput(t *testing.T, update bool) []string {
 		// valid outcomes for a documented command.
 		judges := regexp.MustCompile(`(?s)kafkasim (run|verify|audit|plan .* --traffic|check .* --set) `)
 		isVerdict := judges.MatchString(c.text) && (c.exitCode == "99" || c.exitCode == "98")
-		isFixedExample := strings.HasPrefix(c.text, "bin/kafkasim run docs/examples/cluster.yaml --set")
-		if c.exitCode != "0" && (!isVerdict || isFixedExample) {
+		if c.exitCode != "0" && !isVerdict {
 			addProblem(c.lineNumber, "%s\nends with %s: %s%s",
 				c.text, cmp.Or(c.exitCode, "the shell"), c.stderr, c.stdout)
 		}

@@ -55,7 +55,7 @@ func yearlyWarnings(set *result.Set) []string {
 
 // failedYearlyFindings returns the findings of the year beside a result that explain a failed objective.
 func failedYearlyFindings(set *result.Set) (all []finding) {
-	if set.Yearly == nil {
+	if set.Yearly == nil || set.Yearly.Years == nil {
 		return nil
 	}
 	for _, f := range yearlyFindings(set.Yearly, judgedDurability(set)) {
