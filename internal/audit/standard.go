@@ -69,9 +69,12 @@ func (o *Outcome) describe() string {
 	var clauses []string
 	switch {
 	case o.LostRecords > 0:
-		clauses = append(clauses, count(o.LostRecords, "record is silently lost", "records are silently lost"))
+		clauses = append(
+			clauses,
+			count(o.LostRecords, "record is lost without an error", "records are lost without an error"),
+		)
 	case o.FailedSends > 0:
-		clauses = append(clauses, "nothing is silently lost")
+		clauses = append(clauses, "no record is lost without an error")
 	default:
 		clauses = append(clauses, "nothing is lost")
 	}

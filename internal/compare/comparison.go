@@ -157,10 +157,14 @@ const (
 
 // ExitCode returns the process exit code for the regression check (docs/contract.md), or 0 if none was requested.
 func (c *Comparison) ExitCode() int {
-	if c.RegressionCheck == nil {
-		return 0
+	const exitOK, exitNoData, exitFailed = 0, 98, 99
+	switch {
+	case c.RegressionCheck == nil || c.RegressionCheck.Verdict == RegressionCheckPass:
+		return exitOK
+	case c.RegressionCheck.Verdict == RegressionCheckFail:
+		return exitFailed
 	}
-	return map[RegressionVerdict]int{RegressionCheckNoData: 98, RegressionCheckFail: 99}[c.RegressionCheck.Verdict]
+	return exitNoData
 }
 
 // JSONWriter returns the function that writes the output of any form of `kafkasim compare`. Equal values produce

@@ -76,10 +76,8 @@ func (p *resultPair) adjustForAcksZero(rows []*rowWithSamples) {
 func (r *rowWithSamples) findRowWithSameTest(earlier, tested []*rowWithSamples) *rowWithSamples {
 	if ratio, isNines := strings.CutSuffix(r.unlabeledMetricName, ".nines"); isNines {
 		_, labels := result.SplitMetricName(r.Metric)
-		if other, found := lists.Find(
-			earlier,
-			func(o *rowWithSamples) bool { return o.Metric == ratio+labels },
-		); found {
+		isRatio := func(o *rowWithSamples) bool { return o.Metric == ratio+labels }
+		if other, found := lists.Find(earlier, isRatio); found {
 			return other
 		}
 	}

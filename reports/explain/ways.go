@@ -274,8 +274,8 @@ func producerWays() map[way.Way]wayRow {
 	}
 }
 
-// minISRFirst returns the start of a sentence about retries that min.insync.replicas caused, or "". A short report has
-// only the first sentence of a cause.
+// minISRFirst returns the start of a sentence about retries that min.insync.replicas caused, or "". It puts the
+// setting into the first sentence of a cause.
 func (s situation) minISRFirst() string {
 	if s.wait == nil || largestEvent(s.wait) != wait.TooFewReplicas || s.waitsForTransactionState() {
 		return ""

@@ -35,25 +35,21 @@ func listCauses(set *result.Set) (shown, more Section) {
 			first, alternatives = nil, fixes
 		}
 
-		lines := slices.Concat(c.introduce(set), c.lines, c.summarizeFixes(first))
+		lines := slices.Concat(c.introduce(set), c.lines, c.summarizeFixes(first, false))
 		if c.missed != nil || len(set.Objectives) == 0 {
-			lines = slices.Concat(lines, c.summarizeNoFix(), suggestTuning(set, c.missed))
+			lines = append(lines, c.summarizeNoFix()...)
 		}
 		shown.Blocks = append(shown.Blocks, NewSection("", lines))
 		if len(alternatives) > 0 {
-			more.Blocks = append(
-				more.Blocks,
-				NewSection("", append(c.introduce(set), c.summarizeFixes(alternatives)...)),
-			)
+			further := append(c.introduce(set), c.summarizeFixes(alternatives, len(first) > 0)...)
+			more.Blocks = append(more.Blocks, NewSection("", further))
 		}
 	}
-	shown.Blocks = append(
-		shown.Blocks,
-		NewSection("", SummaryList(lineIfAny("Causes", referTo(moreCausesTitle, len(cut))))),
-	)
+	closing := append(suggestTuning(set), lineIfAny("Causes", referTo(moreCausesTitle, len(cut)))...)
+	shown.Blocks = append(shown.Blocks, NewSection("", closing))
 
 	for _, c := range slices.Concat(cut, others) {
-		lines := slices.Concat(c.introduce(set), c.lines, c.summarizeFixes(c.fixes()), c.summarizeNoFix())
+		lines := slices.Concat(c.introduce(set), c.lines, c.summarizeFixes(c.fixes(), false), c.summarizeNoFix())
 		more.Blocks = append(more.Blocks, NewSection("", lines))
 	}
 	return shown, more
@@ -193,19 +189,20 @@ func describeAffectedTopics(set *result.Set, c *result.Cause) string {
 	return formatTopicNames(set, topics)
 }
 
-// suggestTuning returns a line on `compare --tune` if an autoscaled group fails an objective on its lag. o may be nil.
-func suggestTuning(set *result.Set, o *result.ObjectiveResult) []SummaryLine {
-	if o == nil || o.Verdict != result.Fail || !scenario.IsOfOwnRuns(o.Metric) ||
-		!result.HasPrefix(o.Metric, "lag.", metricname.DeliveryLatency) {
-		return nil
-	}
+// suggestTuning returns a line on `compare --tune` for the first autoscaled group that fails an objective on its lag.
+func suggestTuning(set *result.Set) SummaryList {
+	for _, o := range objectivesWithVerdict(set, result.Fail) {
+		group, hasGroup := result.LabelValue(o.Metric, "group")
+		if !hasGroup {
+			group, _ = result.LabelValue(mostLaggingGroupLabel(set), "group")
+		}
 
-	group, hasGroup := result.LabelValue(o.Metric, "group")
-	if !hasGroup {
-		group, _ = result.LabelValue(mostLaggingGroupLabel(set), "group")
+		isOnLag := scenario.IsOfOwnRuns(o.Metric) && result.HasPrefix(o.Metric, "lag.", metricname.DeliveryLatency)
+		scalesGroup := func(d result.Decision) bool { return d.Metric != "" && d.Group == group }
+		if isOnLag && slices.ContainsFunc(set.Decisions, scalesGroup) {
+			command := "kafkasim compare FILE --tune " + result.ShellQuote(group)
+			return lineIfAny("Tune", command+" finds the cheapest setting")
+		}
 	}
-	if !slices.ContainsFunc(set.Decisions, func(d result.Decision) bool { return d.Metric != "" && d.Group == group }) {
-		return nil
-	}
-	return lineIfAny("Tune", "kafkasim compare FILE --tune "+result.ShellQuote(group)+" finds the cheapest setting")
+	return nil
 }

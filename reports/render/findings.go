@@ -133,7 +133,7 @@ func delayFindings(set *result.Set) (all []finding) {
 		all = append(all, finding{
 			label:   "Writes",
 			clause:  "writes" + PrefixIfAny(" to ", topics) + " stall for up to " + formatDelay(stall),
-			details: details, isInTable: details == "" && len(topicLabels(set)) > 0,
+			details: details, isInTable: details == "" && isWholeTable(topicLabels(set), maxTopicRows),
 			metrics: []string{metricname.ProduceStall}, style: StyleWarning, chart: plot.WritesLeadChart,
 		})
 	}

@@ -53,7 +53,7 @@ func (c *listedCause) flagsOfFirstFix() []string {
 
 // summarizeFixes returns the lines of some fixes: the change, effect and trade-off of each step. The last step of a fix
 // also has the losses that remain, and the flags of all steps.
-func (c *listedCause) summarizeFixes(fixes []result.Fix) (lines []SummaryLine) {
+func (c *listedCause) summarizeFixes(fixes []result.Fix, followsAnother bool) (lines []SummaryLine) {
 	for i := range fixes {
 		fix := &fixes[i]
 		last := &fixes[lastStepIndex(fixes, i)]
@@ -65,7 +65,7 @@ func (c *listedCause) summarizeFixes(fixes []result.Fix) (lines []SummaryLine) {
 			style = StyleNormal
 		}
 		change := fix.Headline()
-		if fix.StepNumber <= 1 && fix.Setting != c.fixes()[0].Setting {
+		if fix.StepNumber <= 1 && (i > 0 || followsAnother) {
 			change = "alternatively, " + change
 		}
 
@@ -124,11 +124,9 @@ func (c *listedCause) summarizeNoFix() []SummaryLine {
 	case none == nil || len(c.fixes()) > 0:
 		return nil
 	case none.IsSkipped:
-		return lineIfAny(
-			fixLabel,
-			"faults and fixes were not tested, because no objective failed and tests could take "+
-				"long. To test them, add an objective that fails, and keep a run below 20 CPU seconds",
-		)
+		const text = "faults and fixes were not tested, because no objective failed and tests could take " +
+			"long. To test them, add an objective that fails, and keep a run below 20 CPU seconds"
+		return lineIfAny(fixLabel, text)
 	}
 
 	tried := strings.Join(format.Abbreviate(none.Tried, maxTried, maxTried-1), "; ")

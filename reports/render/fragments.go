@@ -23,7 +23,7 @@ func SummaryHTML(set, previous *result.Set) string {
 // page has a button for them.
 func FixHTML(set *result.Set, steps []result.Fix) string {
 	c := newOwnCause(set, set.Cause)
-	lines := SummaryList(slices.Concat(c.lines, c.summarizeFixes(steps)))
+	lines := SummaryList(slices.Concat(c.lines, c.summarizeFixes(steps, false)))
 	h := &htmlWriter{}
 	slices.DeleteFunc(lines, func(line SummaryLine) bool { return line.Label == SuggestedFlagLabel }).writeHTML(h)
 	return h.String()

@@ -32,7 +32,7 @@ func lagFinding(set *result.Set, label string) finding {
 	details := explainLagShorterThanOutage(set, lag)
 	f := finding{
 		label: "Lag", clause: "consumer lag" + PrefixIfAny(" of group ", group) + " peaks at " + formatDelay(lag),
-		details: details, isInTable: details == "" && group != "",
+		details: details, isInTable: details == "" && group != "" && isWholeTable(groupLabels(set), maxGroupRows),
 		metrics: []string{metricname.LagTime}, labels: label, style: StyleWarning,
 	}
 

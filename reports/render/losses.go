@@ -94,7 +94,7 @@ func lossFindings(set *result.Set) (all []finding) {
 		position := len(all)
 		switch kind.metric {
 		case metricname.RecordsLostAcked:
-			f.isInTable = len(topicLabels(set)) > 0
+			f.isInTable = isWholeTable(topicLabels(set), maxTopicRows)
 			f.metrics = append(f.metrics, ackedLossMetrics...)
 			if set.TruncatedAfterReading() == 0 {
 				f.metrics = append(f.metrics, removalMetrics...)
@@ -188,7 +188,8 @@ func countFindings(set *result.Set) (all []finding) {
 		}
 		isMajor := kind.metric == metricname.RecordsSuperseded || result.HasPrefix(kind.metric, "records.duplicated.")
 		f.isMinor = !isMajor || set.MeanOrZero(kind.metric) < 1.5
-		f.isInTable = kind.metric == metricname.RecordsDuplicatedConsumed && len(groupLabels(set)) > 0
+		f.isInTable = kind.metric == metricname.RecordsDuplicatedConsumed &&
+			isWholeTable(groupLabels(set), maxGroupRows)
 		f.style = StyleWarning
 		all = append(all, f)
 	}

@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strings"
@@ -61,9 +62,10 @@ func newObjectiveOutcome(set *result.Set, o *result.ObjectiveResult) Outcome {
 // objectivesByUrgency returns the objectives with those that did not pass first, and then those with a caveat.
 func objectivesByUrgency(verdicts []result.ObjectiveResult) []result.ObjectiveResult {
 	order := []result.Verdict{result.Fail, result.Inconclusive, result.NoData, result.Pass}
-	rank := func(o *result.ObjectiveResult) int { return 2*slices.Index(order, o.Verdict) - min(1, len(o.Caveat)) }
 	return slices.SortedStableFunc(slices.Values(verdicts), func(a, b result.ObjectiveResult) int {
-		return rank(&a) - rank(&b)
+		byVerdict := slices.Index(order, a.Verdict) - slices.Index(order, b.Verdict)
+		byCaveat := min(1, len(b.Caveat)) - min(1, len(a.Caveat))
+		return cmp.Or(byVerdict, byCaveat)
 	})
 }
 

@@ -68,10 +68,8 @@ func membersColumn(set *result.Set) overviewColumn {
 func describeHighestLag(set *result.Set) string {
 	labels := mostLaggingGroupLabel(set)
 	causes, _ := selectCauses(set)
-	isExplained := slices.ContainsFunc(
-		causes,
-		func(c listedCause) bool { return c.Subject == metricname.LagTime+labels },
-	)
+	isOfLag := func(c listedCause) bool { return c.Subject == metricname.LagTime+labels }
+	isExplained := slices.ContainsFunc(causes, isOfLag)
 	w := plot.PeakLagWait(set, labels)
 	if isExplained || w == nil || len(w.Parts) == 0 {
 		return ""

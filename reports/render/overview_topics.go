@@ -267,11 +267,7 @@ func weakestTopicChart(set *result.Set) *plot.Figure {
 		return plotLossByCause(year, "Why topic "+topics.Rows[0].Name+" loses acknowledged records", causes)
 	}
 
-	causes := slices.DeleteFunc(
-		slices.Concat(year.Years.Truncations, year.Years.Parts),
-		func(c result.LossByCause) bool {
-			return "records."+c.Lost != d.Losses[0]
-		},
-	)
+	isOtherLoss := func(c result.LossByCause) bool { return "records."+c.Lost != d.Losses[0] }
+	causes := slices.DeleteFunc(slices.Concat(year.Years.Truncations, year.Years.Parts), isOtherLoss)
 	return plotLossByCause(year, "Why acknowledged records are lost", causes)
 }

@@ -37,6 +37,9 @@ func splitAt[S ~[]E, E any](list S, limit int) (shown, rest S) {
 	return list[:n:n], list[n:]
 }
 
+// isWholeTable reports whether the summary has a table with a row for each label.
+func isWholeTable(labels []string, limit int) bool { return len(labels) > 0 && len(labels) <= limit }
+
 // referTo states how many items a list leaves out, and which section has them. It returns "" if n is 0.
 func referTo(title string, n int) string {
 	if n == 0 {
@@ -105,14 +108,14 @@ func listFindings(set *result.Set, findings []finding) (lines, notes SummaryList
 			lines = append(lines, f.summaryLine())
 		}
 	}
-	lines = shorten(append(lines, summarizeGaps(set)...), maxFindings)
+	lines = append(shorten(lines, maxFindings), summarizeGaps(set)...)
 	notes = shorten(buildNotes(set), maxNotes)
 
 	lines = slices.Concat(SummarizeTraffic(&set.About), summarizeFaults(set), lines)
 	return lines, notes, foldedSection("more-findings", moreFindingsTitle, rest)
 }
 
-// summarizeGaps returns the lines on what the figures leave out.
+// summarizeGaps returns the few lines on what the figures leave out. They qualify the answer, so no limit cuts them.
 func summarizeGaps(set *result.Set) []SummaryLine {
 	return slices.Concat(summarizeUnknownLoss(set), summarizeUncountedRecords(set), summarizeStrandedGroups(set))
 }

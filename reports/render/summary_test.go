@@ -31,7 +31,7 @@ func causeLines(set *result.Set) (lines []SummaryLine) {
 // fixLines returns the lines of all fixes for the root cause.
 func fixLines(set *result.Set) []SummaryLine {
 	c := listedCause{Cause: set.Cause, source: set}
-	return c.summarizeFixes(c.fixes())
+	return c.summarizeFixes(c.fixes(), false)
 }
 
 // A warning that the user's files may have been misinterpreted is announced before the verdict,

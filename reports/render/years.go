@@ -82,11 +82,8 @@ func yearlyFindings(set *result.Set, d *result.Durability) []finding {
 			metrics: []string{metricname.RecordsLostClientCrash},
 		})
 	}
-	if failed := set.MeanOrZero(
-		metricname.RecordsLostBuffer,
-	) + set.MeanOrZero(
-		metricname.RecordsLostExpired,
-	); failed >= 1.5 {
+	failed := set.MeanOrZero(metricname.RecordsLostBuffer) + set.MeanOrZero(metricname.RecordsLostExpired)
+	if failed >= 1.5 {
 		all = append(all, finding{
 			label:  failedSendsLabel,
 			clause: "producers have about " + formatCountOf(failed, "failed send") + period,
@@ -116,10 +113,8 @@ func yearlyRemovalFinding(set *result.Set) finding {
 		metrics: removalMetrics, style: StyleSuccess, chart: lossByCauseChart,
 	}
 	if m, found := set.Metric(metricname.RecordsTruncated); found && m.Mean >= 1 {
-		f.clause = "failures remove an average of " + formatCountOf(
-			m.Mean,
-			"acknowledged record",
-		) + " from the log" + period + " (" + nines + ")"
+		records := formatCountOf(m.Mean, "acknowledged record")
+		f.clause = "failures remove an average of " + records + " from the log" + period + " (" + nines + ")"
 		f.style = StyleError
 		if 2*countNonZeroRuns(m) <= set.Replications {
 			f.details = "A typical year loses none, because the average comes from rare incidents."

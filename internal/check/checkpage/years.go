@@ -144,7 +144,7 @@ func summarizeTrade(y *gate.YearSummary) (lines []gate.YearLine) {
 }
 
 var tradedFigureTitles = map[string]string{
-	metricname.RecordsTruncated:       "silently lost records",
+	metricname.RecordsTruncated:       "records removed from the log",
 	metricname.RecordsLostBuffer:      "failed sends (buffer full)",
 	metricname.RecordsLostExpired:     "failed sends (timed out)",
 	metricname.RecordsLostClientCrash: "records lost in producer crashes",

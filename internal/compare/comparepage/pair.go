@@ -24,10 +24,8 @@ func PairReport(t *options.Table, c *compare.Comparison) *render.Document {
 	}
 
 	verdict := t.Verdict()
-	summary := lists.Filter(
-		t.Summary(),
-		func(l render.SummaryLine) bool { return l.Label != render.SuggestedFlagLabel },
-	)
+	isText := func(l render.SummaryLine) bool { return l.Label != render.SuggestedFlagLabel }
+	summary := lists.Filter(t.Summary(), isText)
 	if g := c.RegressionCheck; g != nil {
 		shown.Recommended = nil
 		verdict = render.Verdict{

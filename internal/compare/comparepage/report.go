@@ -221,10 +221,8 @@ func objectivesSection(t *options.Table) render.Section {
 	}
 	for i := range t.Rows {
 		r := &t.Rows[i]
-		s.Blocks = append(
-			s.Blocks,
-			render.NewSection(r.Name+": "+r.Verdict, render.ObjectiveOutcomes(r.Set, r.Results())),
-		)
+		outcomes := render.ObjectiveOutcomes(r.Set, r.Results())
+		s.Blocks = append(s.Blocks, render.NewSection(r.Name+": "+r.Verdict, outcomes))
 	}
 	return s
 }

@@ -104,7 +104,7 @@ func pointsOf(t *options.Table, tradeOff *options.TradeOff) (points []point) {
 			p.y = min(p.y, result.MaxMeaningfulNines)
 		}
 		switch {
-		case t.Recommended != nil && i == *t.Recommended:
+		case t.Recommended != nil && i == *t.Recommended && !t.KeepsToday:
 			p.kind = recommended
 		case t.TodayRow != nil && i == *t.TodayRow:
 			p.kind = today

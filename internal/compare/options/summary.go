@@ -20,7 +20,7 @@ func (t *Table) Verdict() render.Verdict {
 	switch {
 	case t.Recommended != nil:
 		v.Headline = t.describeChoice()
-		if t.keepsUnlistedToday() {
+		if t.KeepsToday {
 			details = nil // They compare the options with each other.
 		}
 		details = append(details, t.describeUndecidable()...)
@@ -58,17 +58,20 @@ func (t *Table) describeChoice() string {
 	}
 
 	others := slices.DeleteFunc(t.qualifiedRows(), func(i int) bool { return i == *t.Recommended })
+	peers := lists.Filter(others, func(i int) bool { return t.Rows[i].isTrade == r.isTrade })
 	switch {
 	case t.TodayRow != nil && *t.TodayRow != *t.Recommended:
 		return "Choose " + r.Name + ": " + reason + r.describeSaving(t.Rows[*t.TodayRow].USDPerMonth, "") + "."
-	case t.keepsUnlistedToday():
+	case t.KeepsToday:
 		saving := t.unlistedToday.describeSaving(r.USDPerMonth, " than "+r.Name)
 		return "Keep today's setting: it qualifies too" + saving + ", the best of the options."
 	case t.unlistedToday != nil && t.unlistedToday.USDPerMonth.Known() && t.unlistedToday.USDPerMonth != r.USDPerMonth:
 		reason += r.describeSaving(t.unlistedToday.USDPerMonth, " than today")
-	case len(others) > 0:
-		next := slices.MinFunc(others, t.compareRows)
+	case len(peers) > 0:
+		next := slices.MinFunc(peers, t.compareRows)
 		reason += r.describeSaving(t.Rows[next].USDPerMonth, " than "+t.Rows[next].Name)
+	case len(others) > 0:
+		reason += ", and no other option that does keeps today's guarantees"
 	case len(t.Rows) > 1:
 		reason += ", and no other option qualifies"
 	}
@@ -219,7 +222,7 @@ func (t *Table) DescribeLargestDifferences() (sentences []string) {
 
 // Summary returns what the recommended option changes and how to get there, and then what the others miss.
 func (t *Table) Summary() (lines render.SummaryList) {
-	if t.Recommended != nil && !t.keepsUnlistedToday() {
+	if t.Recommended != nil && !t.KeepsToday {
 		lines = t.summarizeRecommendation()
 	}
 	if today := t.unlistedToday; today != nil && today.IsRuledOut() {

@@ -5,6 +5,7 @@ package options
 import (
 	"cmp"
 	"math"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -77,8 +78,10 @@ type Table struct {
 	Rows         []Row    `json:"rows"`
 	FirstPassing *int     `json:"first"`       // index of the first row that meets all objectives
 	Recommended  *int     `json:"recommended"` // index of the row to choose
-	Notes        []string `json:"notes"`
-	Warnings     []string `json:"warnings"`
+	// KeepsToday is true if today's file has no row, but is a better choice than the recommended one.
+	KeepsToday bool     `json:"keep_today,omitempty"`
+	Notes      []string `json:"notes"`
+	Warnings   []string `json:"warnings"`
 	// those of Warnings that are about the input or a limit of the model
 	ScenarioWarnings []string `json:"doubts,omitempty"`
 	// options that were not simulated because of an interrupt
@@ -178,7 +181,7 @@ func NewTable(in Input) *Table {
 
 	t.addColumns()
 	t.choose()
-	if t.TodayRow == nil && t.Recommended != nil { // Its autoscalers count as those of the recommended option.
+	if t.TodayRow == nil && t.Recommended != nil { // Until it is judged, it has the consumer-hours of the best option.
 		t.unlistedToday = &Row{Spec: t.today, Set: t.Rows[*t.Recommended].Set}
 		t.unlistedToday.addBill(nil)
 	}
@@ -187,21 +190,26 @@ func NewTable(in Input) *Table {
 	return t
 }
 
-// MayKeepUnlistedToday reports whether today's file is not among the options, and may cost less than the best.
+// MayKeepUnlistedToday reports whether today's file is not among the options, and may be better than the best.
 // The caller should then judge it, and call SetUnlistedToday.
 func (t *Table) MayKeepUnlistedToday() bool {
-	return t.unlistedToday != nil && t.unlistedToday.USDPerMonth < t.Rows[*t.Recommended].USDPerMonth
+	if t.unlistedToday == nil {
+		return false
+	}
+	hasOtherGroups := !reflect.DeepEqual(t.today.Groups, t.Rows[*t.Recommended].Spec.Groups)
+	return hasOtherGroups || t.prefersUnlistedToday()
+}
+
+func (t *Table) prefersUnlistedToday() bool {
+	best := &t.Rows[*t.Recommended]
+	return best.isTrade || t.unlistedToday.USDPerMonth < best.USDPerMonth
 }
 
 // SetUnlistedToday adds the result of today's file to the summary. It gets no row.
 func (t *Table) SetUnlistedToday(set *result.Set) {
 	t.unlistedToday = new(t.newRow(Option{Spec: t.today, Set: set}))
 	t.unlistedToday.misses = t.findMisses(t.unlistedToday)
-}
-
-// keepsUnlistedToday reports whether today's file is known to be a better choice than all options.
-func (t *Table) keepsUnlistedToday() bool {
-	return t.MayKeepUnlistedToday() && t.unlistedToday.Verdict != "" && !t.unlistedToday.IsRuledOut()
+	t.KeepsToday = t.prefersUnlistedToday() && !t.unlistedToday.IsRuledOut()
 }
 
 func (t *Table) newRow(o Option) Row {
@@ -321,7 +329,7 @@ func (t *Table) collectWarnings() {
 
 	warningsOf := func(row int) []string {
 		return lists.FlatMap(t.Rows[row].runs(), func(run Run) []string {
-			return slices.Concat(run.Set.About.Doubts, diag.Texts(run.Set.Warnings))
+			return slices.Concat(run.Set.About.Doubts, diag.Texts(run.Set.WarningsWithoutCaveats()))
 		})
 	}
 	for _, w := range t.groupTexts(warningsOf) {

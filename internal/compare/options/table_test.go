@@ -296,8 +296,24 @@ func TestPriceIsRelativeToTodayEvenWithoutItsRow(t *testing.T) {
 	for verdict, want := range map[result.Verdict]string{result.Pass: "Keep today's", result.Fail: "own setting fails"} {
 		table.SetUnlistedToday(newOption(t, "today", nil, verdict).Set)
 		got := summaryOf(table)
+		if table.KeepsToday != (verdict == result.Pass) {
+			t.Errorf("if today's verdict is %v, keep_today is %v", verdict, table.KeepsToday)
+		}
 		if !strings.Contains(got, want) || strings.Contains(got, "Getting there") != (verdict == result.Fail) {
 			t.Errorf("if today's verdict is %v: %s", verdict, got)
+		}
+	}
+}
+
+// An option borrows no consumer-hours from another if their groups differ, so today's file must be judged.
+func TestTodayIsJudgedIfTheOptionsChangeAGroup(t *testing.T) {
+	t.Parallel()
+	const scaler = "consumers.g.autoscaler={kind: keda, lag_threshold: 100, max: 6, min: "
+	today := newOption(t, "today", []string{scaler + "2}"}).Spec
+	for override, want := range map[string]bool{scaler + "4}": true, "seed=2": false} {
+		option := newOption(t, "other", []string{scaler + "2}", override}, result.Pass)
+		if got := NewTable(Input{Today: today, Options: []Option{option}}).MayKeepUnlistedToday(); got != want {
+			t.Errorf("with %s, got %v, want %v", override, got, want)
 		}
 	}
 }
