@@ -261,3 +261,11 @@ func TestGrowthAtThePeakEndsOnlyIfKEDACanAddPods(t *testing.T) {
 		t.Errorf("fully loaded pods without a reserve pass with a lag of %v s", o.Observed)
 	}
 }
+
+func TestPeakDoesNotFillADiskThatFitsTheDay(t *testing.T) {
+	t.Parallel()
+	set := runWith(t, windowCase("disk-fits-the-mean-traffic"), study.Options{Skip: withoutCause})
+	if o := set.Objectives[0]; o.Verdict != result.Pass || set.BatchCheck == nil {
+		t.Errorf("want a pass that the peak confirms, got %v with %g s", o.Verdict, o.Observed)
+	}
+}

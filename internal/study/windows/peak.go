@@ -3,6 +3,7 @@ package windows
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/study/rerun"
@@ -117,7 +118,12 @@ func findPeak(spec *scenario.Spec) (excerpt.Peak, *result.ExactSkip) {
 // day, which is a run without faults, or nil.
 func (s *comparison) peakOf(spec *scenario.Spec, day *result.Set, length time.Duration) *scenario.Spec {
 	period := span{From: peakWarmup, To: peakWarmup + length}
-	return excerpt.WithoutPauses(excerpt.Steady(spec, s.peak.traffic.At, period, s.podsAtPeak(day)))
+	peak := excerpt.WithoutPauses(excerpt.Steady(spec, s.peak.traffic.At, period, s.podsAtPeak(day)))
+
+	// The day's mean traffic has filled the logs, not that of the peak.
+	peak.Topics = slices.Clone(peak.Topics)
+	new(longRun{spec: spec}).setLogAges(peak, 0)
+	return peak
 }
 
 func (s *comparison) podsAtPeak(day *result.Set) func(*scenario.Group) int {
