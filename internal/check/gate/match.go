@@ -76,9 +76,7 @@ func MatchWithBaseline(
 	linkMovedTopics(before, after, guarantee.SameWorkload)
 	for _, from := range before {
 		for _, l := range from.links {
-			l.addSplitTopics()
-			l.guaranteeDiff = guarantee.Compare(from.guaranteeSetup, l.current.guaranteeSetup, l.topicPairs)
-			l.renames = buildRenameTable(l)
+			l.compare()
 		}
 	}
 	for _, to := range after {
@@ -95,6 +93,13 @@ func MatchWithBaseline(
 		addRemovalNotes(from)
 	}
 	return changes, deleted
+}
+
+// compare completes the link's pairs of topics, and compares their guarantees.
+func (l *scenarioLink) compare() {
+	l.addSplitTopics()
+	l.guaranteeDiff = guarantee.Compare(l.baseline.guaranteeSetup, l.current.guaranteeSetup, l.topicPairs)
+	l.renames = buildRenameTable(l)
 }
 
 // newSetup leaves out the guessed rates. They shrink with each added producer, which would look like a split topic.

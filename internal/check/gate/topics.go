@@ -135,14 +135,14 @@ func findWeakerOffsetsTopics(l *scenarioLink) (findings []Finding) {
 	return findings
 }
 
+// findUnsafeTopics covers the topics that a guarantee.Diff lacks.
+func findUnsafeTopics(to *scenarioNode) []Finding {
+	return slices.Concat(findUnsafeNewTopics(to), lists.FlatMap(to.links, findWeakerOffsetsTopics))
+}
+
 // calculateFindings returns the findings on a current scenario's topics and capacity.
 func calculateFindings(to *scenarioNode) []Finding {
-	return slices.Concat(
-		findUnsafeNewTopics(to),
-		lists.FlatMap(to.links, findPartitionChanges),
-		lists.FlatMap(to.links, findWeakerOffsetsTopics),
-		findOverloads(to),
-	)
+	return slices.Concat(findUnsafeTopics(to), lists.FlatMap(to.links, findPartitionChanges), findOverloads(to))
 }
 
 // CheckNewScenario returns the findings that need no simulation for a scenario that a change adds to a baseline.

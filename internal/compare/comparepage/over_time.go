@@ -1,6 +1,7 @@
 package comparepage
 
 import (
+	"image/color"
 	"slices"
 
 	"gonum.org/v1/plot/vg"
@@ -10,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 // timeFigures plots the series in which the options differ, with a line for each option.
@@ -39,6 +41,25 @@ func timeFigures(t *options.Table) (figures []*plot.Figure) {
 	return figures
 }
 
+// styledLine returns the line of an option, without its data. The recommended option and today's have their colours of
+// the trade-off plot. No other line has a colour that has a meaning there.
+func styledLine(t *options.Table, row int) plot.ChartLine {
+	line := plot.ChartLine{Label: t.Rows[row].Heading}
+	if kind := kindOf(t, row); kind == recommended || kind == today {
+		line.Colour = colourOf(kind)
+		return line
+	}
+
+	palette := lists.Filter(plot.SeriesPalette, func(c color.NRGBA) bool {
+		return c != colourOf(recommended) && c != colourOf(ruledOut)
+	})
+	line.Colour = palette[row%len(palette)]
+	if row >= len(palette) {
+		line.DashPattern = []vg.Length{vg.Length(1 + row/len(palette)), 2}
+	}
+	return line
+}
+
 // timeChart returns nil if the series is the same in all options.
 func timeChart(t *options.Table, name, unit string) *plot.TimeChart {
 	about := t.Rows[0].Set.About
@@ -54,13 +75,8 @@ func timeChart(t *options.Table, name, unit string) *plot.TimeChart {
 			about.Faults = nil
 		}
 
-		line := plot.ChartLine{
-			TimeSeries: plot.SeriesFromResult(r.Set, s), Label: r.Heading,
-			Colour: plot.SeriesPalette[i%len(plot.SeriesPalette)],
-		}
-		if i >= len(plot.SeriesPalette) {
-			line.DashPattern = []vg.Length{vg.Length(1 + i/len(plot.SeriesPalette)), 2}
-		}
+		line := styledLine(t, i)
+		line.TimeSeries = plot.SeriesFromResult(r.Set, s)
 		lines = append(lines, line)
 		differs = differs || slices.Compare(lines[0].MeanValues, line.MeanValues) != 0
 	}

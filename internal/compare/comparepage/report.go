@@ -171,7 +171,7 @@ func objectiveCell(c *options.Cell) (string, render.Style) {
 	case isMissing:
 		return "no data", render.StyleWarning
 	}
-	return "unsure: " + c.Text, render.StyleWarning
+	return "inconclusive: " + c.Text, render.StyleWarning
 }
 
 func alertRules(t *options.Table) (rules []string) {

@@ -2,6 +2,7 @@ package comparepage
 
 import (
 	"cmp"
+	"image/color"
 	"math"
 	"slices"
 
@@ -33,15 +34,24 @@ const (
 	recommended  = "recommended"
 )
 
-func glyphOf(kind string) draw.GlyphStyle {
-	return map[string]draw.GlyphStyle{
-		triedFailing: {Color: plot.TranslucentOrange, Radius: 2, Shape: draw.CircleGlyph{}},
-		triedPassing: {Color: plot.Blue, Radius: 2, Shape: draw.RingGlyph{}},
-		ruledOut:     {Color: plot.Orange, Radius: 4, Shape: draw.PyramidGlyph{}},
-		otherOption:  {Color: plot.Blue, Radius: 3.5, Shape: draw.CircleGlyph{}},
-		today:        {Color: plot.TextColour, Radius: 4, Shape: draw.BoxGlyph{}},
-		recommended:  {Color: plot.SeriesPalette[2], Radius: 5, Shape: draw.CircleGlyph{}},
+func colourOf(kind string) color.NRGBA {
+	return map[string]color.NRGBA{
+		triedFailing: plot.TranslucentOrange, triedPassing: plot.Blue, ruledOut: plot.Orange, otherOption: plot.Blue,
+		today: plot.TextColour, recommended: plot.SeriesPalette[2],
 	}[kind]
+}
+
+func glyphOf(kind string) draw.GlyphStyle {
+	style := map[string]draw.GlyphStyle{
+		triedFailing: {Radius: 2, Shape: draw.CircleGlyph{}},
+		triedPassing: {Radius: 2, Shape: draw.RingGlyph{}},
+		ruledOut:     {Radius: 4, Shape: draw.PyramidGlyph{}},
+		otherOption:  {Radius: 3.5, Shape: draw.CircleGlyph{}},
+		today:        {Radius: 4, Shape: draw.BoxGlyph{}},
+		recommended:  {Radius: 5, Shape: draw.CircleGlyph{}},
+	}[kind]
+	style.Color = colourOf(kind)
+	return style
 }
 
 // tradeOffFigure plots the options and the tried settings. It returns nil if fewer than two have both figures.
@@ -78,7 +88,7 @@ func tradeOffFigure(t *options.Table) *plot.Figure {
 		}
 	}
 	if len(s.frontier()) > 1 {
-		f.LegendEntries = append(f.LegendEntries, plot.LineLegend("frontier", plot.MutedColour))
+		f.LegendEntries = append(f.LegendEntries, plot.LineLegend("best trade-offs", plot.MutedColour))
 	}
 	if !math.IsNaN(s.limit) {
 		f.LegendEntries = append(f.LegendEntries, plot.LineLegend("limit", plot.Orange, 4, 3))
@@ -99,17 +109,9 @@ func pointsOf(t *options.Table, tradeOff *options.TradeOff) (points []point) {
 	}
 
 	for i := range t.Rows {
-		p := point{tradeOff.X.Cells[i].Value, tradeOff.Y.Cells[i].Value, otherOption, t.Rows[i].Name}
+		p := point{tradeOff.X.Cells[i].Value, tradeOff.Y.Cells[i].Value, kindOf(t, i), t.Rows[i].Name}
 		if tradeOff.Y.Unit == "nines" {
 			p.y = min(p.y, result.MaxMeaningfulNines)
-		}
-		switch {
-		case t.Recommended != nil && i == *t.Recommended && !t.KeepsToday:
-			p.kind = recommended
-		case t.TodayRow != nil && i == *t.TodayRow:
-			p.kind = today
-		case t.Rows[i].IsRuledOut():
-			p.kind = ruledOut
 		}
 		if len(t.Rows) > maxLabels && p.kind != recommended && p.kind != today {
 			p.label = ""
@@ -117,6 +119,18 @@ func pointsOf(t *options.Table, tradeOff *options.TradeOff) (points []point) {
 		points = append(points, p)
 	}
 	return points
+}
+
+func kindOf(t *options.Table, row int) string {
+	switch {
+	case t.Recommended != nil && row == *t.Recommended && !t.KeepsToday:
+		return recommended
+	case t.TodayRow != nil && row == *t.TodayRow:
+		return today
+	case t.Rows[row].IsRuledOut():
+		return ruledOut
+	}
+	return otherOption
 }
 
 // fitAxis sets the range and the ticks of an axis, and returns its unit unless the column's title has that.

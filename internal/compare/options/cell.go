@@ -38,6 +38,8 @@ func (c *Cell) addPerRun(values []float64) {
 
 // format rounds a cell as the report of its own result does.
 func (c *Cell) format(unit string) string {
+	const minShownCount = 0.001
+	isCount := unit == "" || unit == "records"
 	switch {
 	case math.IsNaN(c.Value):
 		return format.Missing
@@ -55,6 +57,10 @@ func (c *Cell) format(unit string) string {
 		return format.Money(c.Value, unit)
 	case unit == "member-seconds" || unit == "node-seconds": // The title has the unit, which is hours.
 		return format.Significant(c.Value/3600, 3)
+	case isCount && c.Value > 0 && c.Value < minShownCount:
+		return "almost 0"
+	case isCount && c.Value > 0 && c.Value < 1:
+		return format.Significant(c.Value, 2) + " on average"
 	case unit == "" && c.Value >= 1: // The mean of a count over the runs can have a fraction.
 		return format.WholeNumber(c.Value)
 	case unit == "":

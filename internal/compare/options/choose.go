@@ -5,8 +5,10 @@ import (
 	"math"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/internal/check/gate"
 	"github.com/kafkasim/kafkasim/models/bounds/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/lists"
@@ -65,16 +67,18 @@ func trueFirst(a, b bool) int {
 
 // findMisses returns a clause for each reason not to recommend a row.
 func (t *Table) findMisses(r *Row) (misses []string) {
+	var doubts []string
 	for i := range r.results {
-		o := &r.results[i]
-		switch {
-		case o.Verdict == result.Pass:
+		switch o := &r.results[i]; {
+		case o.Verdict == result.Pass || t.isBeyondSearch(o.Expression):
 		case o.Verdict == result.Fail:
 			misses = append(misses, "fails "+o.Expression)
-		case r.Verdict == result.Fail.String() || r.Objection != "":
-		case !t.isUndecidable(o.Expression) || (isProbablyMissed(o) && t.isProbablyMetByAny(o.Expression)):
-			misses = append(misses, "is not known to meet "+o.Expression)
+		case t.countsAgainst(o):
+			doubts = append(doubts, describeDoubt(o))
 		}
+	}
+	if len(misses) == 0 && r.Objection == "" {
+		misses = doubts
 	}
 
 	isAny := func(*result.ObjectiveResult) bool { return true }
@@ -105,11 +109,45 @@ func (t *Table) anyResult(expression string, matches func(*result.ObjectiveResul
 	return false
 }
 
-// isUndecidable reports whether no option passes or fails an objective.
-func (t *Table) isUndecidable(expression string) bool {
-	return !t.anyResult(expression, func(o *result.ObjectiveResult) bool {
-		return o.Verdict == result.Pass || o.Verdict == result.Fail
-	})
+// anyHasVerdict reports whether an objective has a verdict in any option.
+func (t *Table) anyHasVerdict(expression string, v result.Verdict) bool {
+	return t.anyResult(expression, func(o *result.ObjectiveResult) bool { return o.Verdict == v })
+}
+
+// isBeyondSearch reports whether no option meets an objective, for a reason other than the group of the search.
+func (t *Table) isBeyondSearch(expression string) bool {
+	return t.Search != nil && slices.Contains(t.Search.Unrelated, expression) &&
+		!t.anyHasVerdict(expression, result.Pass)
+}
+
+// countsAgainst reports whether an objective that neither passes nor fails rules its option out.
+func (t *Table) countsAgainst(o *result.ObjectiveResult) bool {
+	switch {
+	case t.anyHasVerdict(o.Expression, result.Pass):
+		return true
+	case !t.anyHasVerdict(o.Expression, result.Fail):
+		return isProbablyMissed(o) && t.isProbablyMetByAny(o.Expression)
+	case isProbablyMissed(o) || (o.Verdict == result.NoData && isLossMetric(o.Metric)): // acks=0 hides its losses.
+		return true
+	}
+
+	// The failure of another option is no evidence against one that lacks only runs, or what today's file lacks too.
+	today := findObjective(t.Rows[t.Reference()].results, o.Expression)
+	isLikeToday := today != nil && today.Verdict == o.Verdict && today.RestsOnGuesses() == o.RestsOnGuesses()
+	return o.Needs == 0 && !isLikeToday
+}
+
+// describeDoubt returns a clause on an objective that neither passes nor fails.
+func describeDoubt(o *result.ObjectiveResult) string {
+	switch {
+	case o.Verdict == result.NoData:
+		return "has no data for " + o.Expression + render.PrefixIfAny(": ", o.Words)
+	case isProbablyMissed(o):
+		return "probably fails " + o.Expression
+	case o.Needs > 0:
+		return "needs " + format.Count(o.Needs, "run") + " to confirm " + o.Expression
+	}
+	return "is inconclusive on " + o.Expression + render.PrefixIfAny(": ", o.Words)
 }
 
 func (t *Table) isProbablyMetByAny(expression string) bool {
@@ -120,7 +158,7 @@ func isProbablyMissed(o *result.ObjectiveResult) bool {
 	return o.IsMissedByEstimate || o.Withheld == result.Fail
 }
 
-// findWeakerGuarantees compares the guarantees of a row with today's, as `kafkasim check` does.
+// findWeakerGuarantees compares the guarantees and the load of a row with today's, by the rules of `kafkasim check`.
 //
 // acks=all and a higher min.insync.replicas always tolerate fewer failed brokers. Such a trade of availability for
 // durability may be chosen if nothing else qualifies, provided that writes still survive one failed broker or zone. So
@@ -131,19 +169,21 @@ func (r *Row) findWeakerGuarantees(today *scenario.Spec) {
 	}
 
 	var weaker, stronger []guarantee.Change
-	var earlierFailures []string
+	var unsafeTopics, earlierFailures []string
 	for _, run := range r.runs() {
-		diff := guarantee.CompareScenarios(today, run.Spec)
-		weaker = append(weaker, diff.Weaker...)
-		stronger = append(stronger, diff.Stronger...)
-		earlierFailures = append(earlierFailures, describeEarlierFailures(today, run.Spec, diff.Producers)...)
+		review := gate.ReviewProposal(today, run.Spec)
+		weaker = append(weaker, review.Weaker...)
+		stronger = append(stronger, review.Stronger...)
+		unsafeTopics = append(unsafeTopics, review.UnsafeTopics...)
+		earlierFailures = append(earlierFailures, describeEarlierFailures(today, run.Spec, review.Producers)...)
+		r.overloads = append(r.overloads, review.Overloads...)
 	}
 
 	const maxNames = 3
 	describe := func(c guarantee.Change) string {
 		return format.CommaList(c.AffectedTopicsAndClients, maxNames, maxNames) + ": " + c.Description
 	}
-	r.Weakens = lists.Distinct(append(lists.Map(weaker, describe), earlierFailures...))
+	r.Weakens = lists.Distinct(slices.Concat(unsafeTopics, lists.Map(weaker, describe), earlierFailures))
 
 	isUnacceptable := func(c guarantee.Change) bool {
 		isAboutAvailability := c.Kind == guarantee.BrokerOutageTolerance || c.Kind == guarantee.RackOutageTolerance
@@ -153,7 +193,8 @@ func (r *Row) findWeakerGuarantees(today *scenario.Spec) {
 	if isSafer {
 		r.strengthens = describe(gain)
 	}
-	r.isTrade = len(r.Weakens) > 0 && (isSafer || len(weaker) == 0) && !slices.ContainsFunc(weaker, isUnacceptable)
+	isAcceptable := len(unsafeTopics) == 0 && !slices.ContainsFunc(weaker, isUnacceptable)
+	r.isTrade = len(r.Weakens) > 0 && (isSafer || len(weaker) == 0) && isAcceptable
 	r.changesLossRisk = isSafer || slices.ContainsFunc(weaker, guarantee.IsAboutLoss)
 }
 

@@ -28,6 +28,7 @@ type Column struct {
 	Section Section `json:"-"`
 	Limit   string  `json:"-"` // the end of the objective, such as "< 5 min"
 
+	expression string // of an objective
 	role       role
 	direction  scenario.MetricDirection
 	limit      float64
@@ -124,7 +125,7 @@ func (t *Table) newObjectiveColumn(first *result.ObjectiveResult, all []measure)
 	c := Column{
 		Name: first.Metric, Metric: first.Metric, Unit: first.Unit, IsObjective: true, Section: Objectives,
 		Limit: limitPattern().FindString(first.Expression), limit: first.Limit, isShown: true,
-		direction: scenario.MoreIsBetter,
+		direction: scenario.MoreIsBetter, expression: first.Expression,
 	}
 	if isUpperLimit(first.Expression) {
 		c.direction = scenario.LessIsBetter
@@ -146,6 +147,9 @@ func (t *Table) newObjectiveColumn(first *result.ObjectiveResult, all []measure)
 	}
 
 	t.fill(&c, func(r *Row) Cell {
+		if analysis == scenario.OwnRuns {
+			r = t.rowForLosses(r, []string{base}, labels)
+		}
 		o := findObjective(r.results, first.Expression)
 		if o == nil {
 			return Cell{Value: math.NaN()}
@@ -160,7 +164,7 @@ func (t *Table) newObjectiveColumn(first *result.ObjectiveResult, all []measure)
 		}
 		if o.Verdict == result.Fail && c.harm(cell.Value) < c.harm(c.limit) {
 			// The figure ends before the harm that decided.
-			cell = Cell{Value: math.NaN(), Text: "after the run", hidden: &o.Observed}
+			cell = Cell{Value: math.NaN(), Text: "in a longer run", hidden: &o.Observed}
 		}
 		cell.Verdict = &o.Verdict
 		if o.IsLowerBound && !math.IsNaN(cell.Value) {
@@ -334,6 +338,9 @@ func (t *Table) newMeasureColumn(m *measure, labels string, analysis scenario.An
 	t.fill(&c, func(r *Row) Cell {
 		merged := Cell{Value: math.NaN()}
 		isUnlike := false
+		if analysis == scenario.OwnRuns {
+			r = t.rowForLosses(r, m.sources(), labels)
+		}
 		for _, run := range r.runs() {
 			if run.Set = run.Set.OfAnalysis(analysis); run.Set == nil {
 				continue
@@ -356,6 +363,26 @@ func (t *Table) newMeasureColumn(m *measure, labels string, analysis scenario.An
 		return merged
 	})
 	return c
+}
+
+// rowForLosses returns today's row in place of another row of a search, if both lose records only in topics that the
+// group does not affect. The other rows have fewer runs, so their own figures would differ by chance.
+func (t *Table) rowForLosses(r *Row, metrics []string, labels string) *Row {
+	today := &t.Rows[t.Reference()]
+	if t.Search == nil || !isLossMetric(metrics[0]) || !(today.Set.SumOfMeans(metrics, labels) > 0) {
+		return r
+	}
+
+	const tolerance = 1e-9 // for the rounding of sums
+	others := lists.Map(t.Search.OtherTopics, metricname.OfTopic)
+	losesOnlyInOthers := func(set *result.Set) bool {
+		inOthers := lists.Sum(others, func(topic string) float64 { return set.SumOfMeans(metrics, topic) })
+		return math.Abs(set.SumOfMeans(metrics, "")-inOthers) <= tolerance*inOthers
+	}
+	if slices.Contains(others, labels) || (labels == "" && losesOnlyInOthers(today.Set) && losesOnlyInOthers(r.Set)) {
+		return today
+	}
+	return r
 }
 
 // addPlanColumn adds a figure that is calculated, and not simulated, if any option has it. It is shown if it differs.

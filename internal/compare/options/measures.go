@@ -131,20 +131,30 @@ func measures(hoursUnit string) []measure {
 	}
 }
 
-// humanErrorNines returns the stored nines with or without the human error. They have a value only if the objectives
-// judge the other choice.
+// humanErrorNines returns the stored nines of the weakest topic with or without the human error. They have a value only
+// if the objectives judge the other choice.
 func humanErrorNines(hasHumanError bool) measure {
 	title := "nines " + compare.HumanErrorStatistic(hasHumanError)
 	valueOf := func(run Run, _ string) float64 {
-		m, found := run.Set.NinesByHumanError(metricname.DurabilityStoredNines, hasHumanError)
+		pooled, found := run.Set.NinesByHumanError(metricname.DurabilityStoredNines, hasHumanError)
 		if !found || run.Set.Years.HumanError.IsExcluded != hasHumanError || !countsAllLosses(run.Set, "") {
 			return math.NaN()
 		}
-		return m.Mean
+
+		lowest := pooled.Mean
+		for name := range run.Set.Years.HumanError.OtherNines {
+			if result.BaseName(name) == metricname.DurabilityStoredNines {
+				m, _ := run.Set.NinesByHumanError(name, hasHumanError)
+				if m.Mean < lowest && !m.Bound { // The bound of a topic without losses only reflects its low traffic.
+					lowest = m.Mean
+				}
+			}
+		}
+		return lowest
 	}
 	return measure{
-		metric: strings.ReplaceAll(title, " ", "_"), title: title, role: minor, hasYear: true, unit: "nines",
-		valueOf: valueOf,
+		metric: strings.ReplaceAll(title, " ", "_"), title: "weakest topic's " + title, role: minor, hasYear: true,
+		unit: "nines", valueOf: valueOf,
 	}
 }
 

@@ -2,6 +2,7 @@ package options
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"reflect"
 	"slices"
@@ -14,6 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 // ConsumerPrice returns the monthly price in USD of consumers that run for the given hours in each run of a scenario.
@@ -127,7 +129,8 @@ func survivalCell(s planpage.Survival) Cell {
 	}[s]
 }
 
-// groupsBehindWithoutZone returns the groups that keep up with the peak, but not without the pods of one zone.
+// groupsBehindWithoutZone returns the groups that cannot keep up with the peak without the pods of one zone. That
+// includes those that cannot keep up with all their pods.
 func (r *Row) groupsBehindWithoutZone() (names []string) {
 	reduced := *r.Spec
 	reduced.Groups = slices.Clone(r.Spec.Groups)
@@ -139,16 +142,16 @@ func (r *Row) groupsBehindWithoutZone() (names []string) {
 		}
 	}
 
-	healthy := sizing.FindKnownLoad(r.Spec).Groups
 	for i, g := range sizing.FindKnownLoad(&reduced).Groups {
-		if g.Limit.Used > 1 && healthy[i].Limit.Used <= 1 {
+		if g.Limit.Used > 1 {
 			names = append(names, reduced.Groups[i].Name)
 		}
 	}
 	return names
 }
 
-// describeSteps returns the steps from today's cluster to that of a row, or "" if only Kafka's settings change.
+// describeSteps returns the steps from today's cluster to that of a row, or "" if only settings of brokers or topics
+// change.
 func (r *Row) describeSteps(today *scenario.Spec) string {
 	if today == nil || r.Spec == nil || len(r.MoreRuns) > 0 {
 		return ""
@@ -159,16 +162,16 @@ func (r *Row) describeSteps(today *scenario.Spec) string {
 		retype = []string{"change the brokers to " + name + ", one at a time"}
 	}
 
-	var steps []string
+	steps := describeUpgrades(today, r.Spec)
 	switch m := r.move; {
 	case m == nil:
-		steps = retype
+		steps = append(steps, retype...)
 	case m.NeedsNewCluster:
-		steps = []string{"the provider cannot remove brokers, so create a new cluster and mirror the topics to it"}
+		steps = append(steps, "the provider cannot remove brokers, so create a new cluster and mirror the topics to it")
 	case m.IsOnNewHardware:
-		steps = slices.Concat(retype, describeMove(m))
+		steps = slices.Concat(steps, retype, describeMove(m))
 	default:
-		steps = slices.Concat(describeMove(m), retype)
+		steps = slices.Concat(steps, describeMove(m), retype)
 	}
 
 	for i := range today.Topics {
@@ -178,7 +181,8 @@ func (r *Row) describeSteps(today *scenario.Spec) string {
 			steps = append(steps, "migrate "+was.Name+" to a new topic, because Kafka cannot remove partitions")
 		}
 	}
-	if changes := describeGroupChanges(today, r.Spec); len(changes) > 0 {
+	changes := slices.Concat(describeProducerChanges(today, r.Spec), describeGroupChanges(today, r.Spec))
+	if len(changes) > 0 {
 		const maxListed = 4
 		steps = append(steps, format.List(format.Abbreviate(changes, maxListed, maxListed-1)))
 	}
@@ -187,6 +191,28 @@ func (r *Row) describeSteps(today *scenario.Spec) string {
 		return ""
 	}
 	return format.Sentence(strings.Join(steps, ". Then "))
+}
+
+// describeProducerChanges returns a clause for each producer that gets another client or other settings.
+func describeProducerChanges(before, after *scenario.Spec) (clauses []string) {
+	settingsOf := func(p *scenario.Producer) map[string]string {
+		values := map[string]string{}
+		for _, s := range slices.Concat(p.Settings, p.OtherSettings) {
+			if s.DefaultSource == "" { // Defaults follow the cluster's version.
+				values[s.Name] = s.Value
+			}
+		}
+		return values
+	}
+
+	for i := range after.Producers {
+		is := &after.Producers[i]
+		was := lists.FindRef(before.Producers, func(p scenario.Producer) bool { return p.Name == is.Name })
+		if was != nil && (was.Client != is.Client || !maps.Equal(settingsOf(was), settingsOf(is))) {
+			clauses = append(clauses, "reconfigure producer "+is.Name)
+		}
+	}
+	return clauses
 }
 
 // describeGroupChanges returns a clause for each group that gets another size or autoscaler.

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/internal/plan/planpage"
-	"github.com/kafkasim/kafkasim/models/sizing"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/lists"
@@ -20,7 +19,10 @@ func (t *Table) findShortfall(r *Row) []string {
 
 	clause := t.findLostSurvival(r)
 	if len(r.MoreRuns) == 0 { // Otherwise each cluster has only a part of the workload.
-		clause = cmp.Or(findEasierTest(t.today, r.Spec), findOverload(t.today, r.Spec), clause)
+		if len(r.overloads) > 0 { // A run may be too short to reach these limits.
+			clause = "exceeds a limit: " + r.overloads[0]
+		}
+		clause = cmp.Or(findEasierTest(t.today, r.Spec), clause)
 	}
 	if clause == "" {
 		return nil
@@ -41,23 +43,6 @@ func findEasierTest(before, after *scenario.Spec) string {
 		kind := before.Faults[i].Kind
 		if !slices.ContainsFunc(after.Faults, func(f scenario.Fault) bool { return f.Kind == kind }) {
 			return "lacks today's " + kind.String() + " fault"
-		}
-	}
-	return ""
-}
-
-// findOverload finds the limits that a run may be too short to reach.
-func findOverload(before, after *scenario.Spec) string {
-	is := sizing.FindKnownLoad(after)
-	if is.FillsDisk && !sizing.FindKnownLoad(before).FillsDisk {
-		return "has disks that are too small for the retained data"
-	}
-
-	for i := range is.Groups {
-		name := after.Groups[i].Name
-		k := before.GroupIndex(name)
-		if is.Groups[i].DailyMean > 1 && (k < 0 || sizing.FindKnownLoad(before).Groups[k].DailyMean <= 1) {
-			return "lets the lag of " + name + " grow without limit"
 		}
 	}
 	return ""

@@ -20,11 +20,13 @@ func (t *Table) Verdict() render.Verdict {
 	switch {
 	case t.Recommended != nil:
 		v.Headline = t.describeChoice()
-		if t.KeepsToday {
-			details = nil // They compare the options with each other.
+		if t.KeepsToday || (t.Search != nil && *t.Recommended == t.Reference()) {
+			details = nil // They are about options that are not chosen.
 		}
-		details = append(details, t.describeUndecidable()...)
-		if harms := t.differences(*t.Recommended, true); len(harms) == 0 || harms[0].weight < severeFactor {
+		details = append(details, t.describeUnmet()...)
+		harms := t.differences(*t.Recommended, true)
+		isSevere := len(harms) > 0 && harms[0].weight >= severeFactor
+		if !isSevere && t.Rows[*t.Recommended].Verdict != result.Fail.String() {
 			v.Style = render.StyleSuccess
 		}
 	case slices.ContainsFunc(t.Columns, func(c Column) bool { return c.IsObjective }):
@@ -47,6 +49,8 @@ func (t *Table) describeChoice() string {
 	met := r.MetCount()
 	reason := "it meets all " + format.Count(met, "objective")
 	switch {
+	case r.Verdict == result.Fail.String(): // See isBeyondSearch.
+		reason = "it meets " + format.Int(met) + " of " + format.Count(len(r.results), "objective")
 	case met == 0:
 		reason = "it fails no objective"
 	case met < len(r.results):
@@ -100,12 +104,24 @@ func (r *Row) describeSaving(other result.Figure, than string) string {
 	return ""
 }
 
-// describeUndecidable names the objectives that the recommendation could not take into account.
-func (t *Table) describeUndecidable() (sentences []string) {
-	for _, o := range t.Rows[*t.Recommended].results {
-		if o.Verdict != result.Pass {
+// describeUnmet names the objectives that the recommendation could not take into account.
+func (t *Table) describeUnmet() (sentences []string) {
+	var failed []string
+	r := &t.Rows[*t.Recommended]
+	for _, o := range r.results {
+		switch {
+		case o.Verdict == result.Pass:
+		case o.Verdict == result.Fail:
+			failed = append(failed, o.Expression)
+		case t.anyHasVerdict(o.Expression, result.Fail):
+			sentences = append(sentences, "Option "+r.Name+" "+describeDoubt(&o)+".")
+		default:
 			sentences = append(sentences, "No option can decide "+o.Expression+render.PrefixIfAny(": ", o.Words)+".")
 		}
+	}
+	if len(failed) > 0 {
+		sentences = append(sentences, "Tuning "+t.Search.Group+" does not fix "+format.List(failed)+
+			"; kafkasim run shows the cause.")
 	}
 	return sentences
 }
@@ -293,11 +309,15 @@ func (t *Table) listDifferences(row int, isWorse bool) string {
 }
 
 func (t *Table) describeCaveats(r *Row) string {
-	var sentences []string
+	var caveats, sentences []string
 	for i := range r.results {
-		if caveat := r.results[i].Caveat; caveat != "" {
-			sentences = lists.AppendNew(sentences, format.Sentence(caveat))
+		o := &r.results[i]
+		if o.Caveat == "" || slices.Contains(caveats, o.Caveat) {
+			continue
 		}
+		caveats = append(caveats, o.Caveat)
+		c := lists.FindRef(t.Columns, func(c Column) bool { return c.expression == o.Expression })
+		sentences = append(sentences, format.Sentence(c.Title+" "+c.Limit+" is met, but "+o.Caveat))
 	}
 	return render.PrefixIfAny("For "+r.Name+": ", strings.Join(sentences, " "))
 }

@@ -54,6 +54,9 @@ type Input struct {
 type Search struct {
 	Group string
 	Tried []Trial
+	// Unrelated lists the objectives that today's file does not meet, for a reason that may lie outside the group.
+	Unrelated   []string
+	OtherTopics []string // the topics whose records never reach the group
 }
 
 // A Trial has the figures of a setting's first run, for the group of a Search.
@@ -115,6 +118,7 @@ type Row struct {
 	capacity          *planpage.Capacity       // nil if unknown
 	move              *planpage.Move           // nil if no data moves
 	behindWithoutZone []string                 // the groups that fall behind at the peak while a zone is lost
+	overloads         []string                 // see gate.Review
 	misses            []string                 // clauses on why the option cannot be recommended
 	strengthens       string                   // a guarantee against losses that is stronger than today's, or ""
 	isTrade           bool                     // see findWeakerGuarantees

@@ -78,10 +78,15 @@ func TestCheapestOptionThatQualifiesIsRecommended(t *testing.T) {
 	const acksOne, noBlocking = "producers.p.config.acks=1", "producers.p.config.max.block.ms=0"
 	const lean = "consumers.g.members=3"
 
+	ephemeral := three(pass)
+	ephemeral.Spec.Clusters[0].HasEphemeralStorage = true
 	objected := three(pass)
 	objected.Objection = "fails with more traffic"
 	preferred := with("nine", "cluster.brokers=9", pass)
 	preferred.IsPreferred = true
+	lacksRuns := three(unsure)
+	lacksRuns.Set.Objectives[0].Needs = 6
+	bad := with("bad", lean, fail)
 	probablyMissed := three(unsure)
 	probablyMissed.Set.Objectives[0].IsMissedByEstimate = true
 
@@ -103,6 +108,18 @@ func TestCheapestOptionThatQualifiesIsRecommended(t *testing.T) {
 		{"only a weaker one passes", []Option{today(fail), with("fast", acksOne, pass)}, ""},
 		{"each misses another", []Option{today(fail, pass), three(pass, fail)}, ""},
 		{"one fails and one is undecided", []Option{today(fail), three(unsure)}, ""},
+		{"one fails and one lacks runs", []Option{today(fail), lacksRuns}, "three"},
+		{"one fails and one is like today", []Option{today(unsure), three(unsure), bad}, "three"},
+		{"one fails and one probably does", []Option{today(unsure), probablyMissed, bad}, "today"},
+		{"one fails and acks=0 hides its losses", []Option{with("today", "producers.p.config.acks=0", pass), bad}, ""},
+		{"one replica of the offsets", []Option{
+			today(pass), with("one", "cluster.brokers=3 cluster.config.offsets.topic.replication.factor=1", pass),
+		}, "today"},
+		{"an unsafe new topic", []Option{today(pass), newOption(t, "new", []string{
+			lean, "topics=[{name: u, partitions: 1, replication_factor: 1}, {name: t, partitions: 36, " +
+				"replication_factor: 3, config: {min.insync.replicas: 2, retention.ms: 86400000}}]",
+		}, pass)}, "today"},
+		{"ephemeral storage", []Option{today(pass), ephemeral}, "today"},
 		{"no option can decide", []Option{today(pass, unsure), three(pass, result.NoData)}, "three"},
 		{"undecided, but probably missed", []Option{today(unsure), probablyMissed}, "today"},
 		{"acks=all as the only way", []Option{with("today", acksOne, fail), with("safe", "", pass)}, "safe"},
@@ -156,7 +173,7 @@ func TestCaveatStandsWithItsOption(t *testing.T) {
 	three.Set.Objectives[0].Caveat = "real Kafka could reach 30 s"
 
 	text := summaryOf(tableOf(today, three))
-	if strings.Contains(text, "20 min") || !strings.Contains(text, "For three: Real Kafka could reach 30 s.") {
+	if strings.Contains(text, "20 min") || !strings.Contains(text, "< 1 is met, but real Kafka could reach 30 s.") {
 		t.Error(text)
 	}
 }
@@ -250,10 +267,11 @@ func TestSurvivalOfAZoneCountsTheConsumers(t *testing.T) {
 	table := tableOf(
 		newOption(t, "today", []string{rate}),
 		newOption(t, "lean", []string{rate, "consumers.g.members=2"}),
+		newOption(t, "behind", []string{rate, "consumers.g.members=1"}),
 	)
 
 	got := lists.Map(table.Column("survives.zone").Cells, func(c Cell) string { return c.Text })
-	if want := []string{"yes", "yes, with lag"}; !slices.Equal(got, want) {
+	if want := []string{"yes", "yes, with lag", "yes, with lag"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
@@ -267,11 +285,11 @@ func TestCheaperOptionThatCannotReplaceTodayIsRuledOut(t *testing.T) {
 	today := newOption(t, "today", common, result.Pass)
 
 	for want, overrides := range map[string][]string{
-		"has only 50 % of today's traffic": {"producers.p.rate=50 MB/s"},
-		"lacks today's broker_crash fault": {"faults=[]", "consumers.g.members=4"},
-		"has disks that are too small":     {"cluster.hardware.disk=10 GiB"},
-		"lets the lag of g grow":           {"consumers.g.members=1"},
-		"no longer survives a lost broker": {"cluster.brokers=3", "cluster.hardware.profile=kafka.m7g.large"},
+		"has only 50 % of today's traffic":  {"producers.p.rate=50 MB/s"},
+		"lacks today's broker_crash fault":  {"faults=[]", "consumers.g.members=4"},
+		"does not fit on the disks":         {"cluster.hardware.disk=10 GiB"},
+		"group g cannot keep up":            {"consumers.g.members=1"},
+		"the cluster cannot carry its peak": {"cluster.brokers=3", "cluster.hardware.profile=kafka.m7g.large"},
 	} {
 		other := newOption(t, "other", slices.Concat(common, overrides), result.Pass)
 		if table := tableOf(today, other); *table.Recommended != 0 || !strings.Contains(summaryOf(table), want) {

@@ -10,6 +10,23 @@ import (
 	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
+// describeUpgrades returns a clause for each change of a cluster's Kafka version or features.
+func describeUpgrades(before, after *scenario.Spec) (steps []string) {
+	for i := range min(len(before.Clusters), len(after.Clusters)) {
+		was, is := &before.Clusters[i], &after.Clusters[i]
+		switch {
+		case is.Version > was.Version:
+			steps = append(steps, fmt.Sprintf("upgrade Kafka from %s to %s", was.Version, is.Version))
+		case is.Version < was.Version:
+			steps = append(steps, fmt.Sprintf("downgrade Kafka from %s to %s", was.Version, is.Version))
+		}
+		if is.ELR && !was.ELR {
+			steps = append(steps, "enable eligible leader replicas")
+		}
+	}
+	return lists.Distinct(steps)
+}
+
 // upgradeNotes returns the ways in which a comparison of Kafka versions differs from an upgrade of the
 // brokers alone. It compares the oldest and the newest version of each cluster.
 func upgradeNotes(specs []*scenario.Spec) (notes []string) {

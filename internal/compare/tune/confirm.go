@@ -24,7 +24,7 @@ const (
 	failsWithMoreTraffic = "does not pass with 10 % more traffic"
 	failsWithOtherSeeds  = "may not pass with other seeds"
 	isUnconfirmed        = "is too close to the limit to be confirmed"
-	isUnchecked          = "saves little or nothing, so it was not checked in detail"
+	isUnchecked          = "was not checked in detail, because it costs about as much as the best, or more"
 )
 
 // confirm reports whether a trial passes with more traffic, with fresh seeds, and in the whole scenario.

@@ -28,14 +28,15 @@ type Result struct {
 // An Outcome holds what a search adds to its table.
 type Outcome struct {
 	Group string `json:"group"`
-	// Best is the row that has passed all checks. The table does not recommend it if an unrelated objective fails.
+	// Best is the row that has passed all checks. The table recommends it, unless it has another drawback.
 	Best    *int            `json:"best"`
 	Object  string          `json:"object,omitempty"` // such as ScaledObject
 	Changes []Change        `json:"changes"`          // of that object
 	Tried   []options.Trial `json:"tried"`
 
-	action      string // what to do besides changing the fields, or ""
-	hasSparePod bool   // whether the best maximum is one pod more than the partitions keep busy
+	action         string // what to do besides changing the fields, or ""
+	hasSmallSaving bool   // whether today's setting is the best, although a passing one costs slightly less
+	hasSparePod    bool   // whether the best maximum is one pod more than the partitions keep busy
 }
 
 // A Change is a field of a manifest with its values. From is "" if the object is new.
@@ -43,6 +44,8 @@ type Change struct {
 	Field string `json:"field"`
 	From  string `json:"from,omitempty"`
 	To    string `json:"to"`
+
+	unit string // "" if the field's name makes it clear
 }
 
 // report judges the best setting of each kind, and builds their table. best is nil if none was confirmed.
@@ -51,7 +54,9 @@ func (s *search) report(ctx context.Context, best *trial) (*Result, error) {
 	tried := lists.Map(s.trials, func(t *trial) options.Trial {
 		return options.Trial{Overrides: s.flags(t), ConsumerHours: t.ownHours, PeakLag: t.peakLag, Passes: s.passes(t)}
 	})
-	in := options.Input{Today: s.spec, Search: &options.Search{Group: s.group.Name, Tried: tried}}
+	in := options.Input{Today: s.spec, Search: &options.Search{
+		Group: s.group.Name, Tried: tried, OtherTopics: unaffectedTopics(s.spec, s.group),
+	}}
 	outcome := Outcome{Group: s.group.Name, Changes: []Change{}, Tried: tried}
 
 	// Without windows, the other rows keep the margins of the flow model.
@@ -76,6 +81,8 @@ func (s *search) report(ctx context.Context, best *trial) (*Result, error) {
 	}
 
 	if best != nil {
+		in.Search.Unrelated = s.unrelatedObjectives()
+		outcome.hasSmallSaving = best == rows[0] && s.hasSlightlyCheaper(best)
 		outcome.Best = new(slices.Index(rows, best))
 		outcome.Changes = s.changes(best)
 		outcome.Object, outcome.action = s.describeObject(best.setting)
@@ -83,6 +90,22 @@ func (s *search) report(ctx context.Context, best *trial) (*Result, error) {
 			int(best.values[maximum]) == s.mostPods()
 	}
 	return &Result{options.NewTable(in), outcome}, nil
+}
+
+// unrelatedObjectives returns the objectives that verdictsOnGroup leaves out.
+func (s *search) unrelatedObjectives() []string {
+	expressionOf := func(o result.ObjectiveResult) string { return o.Expression }
+	related := lists.Map(s.verdictsOnGroup(s.todaysSet), expressionOf)
+	return lists.Filter(lists.Map(s.todaysSet.Objectives, expressionOf), func(expression string) bool {
+		return !slices.Contains(related, expression)
+	})
+}
+
+// hasSlightlyCheaper reports whether a passing trial costs less than another, but too little less to be preferred.
+func (s *search) hasSlightlyCheaper(than *trial) bool {
+	return slices.ContainsFunc(s.trials, func(t *trial) bool {
+		return t.hours < than.hours && than.hours <= t.hours*nearlyEqual && s.passes(t)
+	})
 }
 
 // chooseRows returns today's trial, and for each kind the best that passes or else the closest.
@@ -128,6 +151,9 @@ func (s *search) changes(t *trial) []Change {
 	for i, f := range x.fields() {
 		c := Change{}
 		c.Field, c.To = x.manifestField(i)
+		if i == target && x.kind.metric == onRate {
+			c.unit = "records/s per pod"
+		}
 		if x.kind.isTodays {
 			_, c.From = s.today.manifestField(i)
 		}
@@ -194,10 +220,14 @@ func (s *search) describeObject(x setting) (object, action string) {
 }
 
 func (c Change) String() string {
-	if c.From == "" {
-		return c.Field + ": " + c.To
+	to := c.To
+	if c.unit != "" {
+		to += " (" + c.unit + ")"
 	}
-	return c.Field + ": " + c.From + " → " + c.To
+	if c.From == "" {
+		return c.Field + ": " + to
+	}
+	return c.Field + ": " + c.From + " → " + to
 }
 
 func describeChanges(changes []Change) string {
@@ -231,8 +261,11 @@ func (r *Result) Report() *render.Document {
 	if r.Tune.hasSparePod {
 		add("Spare pod", "The last pod gets no partition. Keep it: it takes over while another one restarts.")
 	}
-	add("Tried", tried+". The best also passes with 10 % more traffic, and with "+
-		format.Count(freshSeeds, "other seed")+".")
+	tried += ". The best also passes with 10 % more traffic, and with " + format.Count(freshSeeds, "other seed") + "."
+	if r.Tune.hasSmallSaving {
+		tried += " Another is cheaper, but by less than " + format.WholePercent(nearlyEqual-1) + "."
+	}
+	add("Tried", tried)
 
 	summary := r.Summary()
 	afterFlags := 0

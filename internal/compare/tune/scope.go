@@ -19,6 +19,24 @@ func isAffected(spec *scenario.Spec, tuned, g *scenario.Group) bool {
 	return g.Name == tuned.Name || slices.ContainsFunc(g.Topics, isOutput) || sharesNodes || callsServices
 }
 
+// unaffectedTopics returns the names of the topics that no affected group reads or writes.
+func unaffectedTopics(spec *scenario.Spec, tuned *scenario.Group) (names []string) {
+	var read []int
+	for i := range spec.Groups {
+		if g := &spec.Groups[i]; isAffected(spec, tuned, g) {
+			read = append(read, g.Topics...)
+		}
+	}
+
+	reached := spec.TopicsReachedFrom(read...)
+	for i := range spec.Topics {
+		if !slices.Contains(reached, i) {
+			names = append(names, spec.Topics[i].Name)
+		}
+	}
+	return names
+}
+
 // dependsOn reports whether an objective limits a figure that the tuned group affects in the scenario's own runs.
 func dependsOn(spec *scenario.Spec, tuned *scenario.Group, o *scenario.Objective) bool {
 	name, _ := result.SplitMetricName(o.Metric)

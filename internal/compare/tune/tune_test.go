@@ -100,8 +100,44 @@ func TestFlagsAreShownIfAnUnrelatedObjectiveFails(t *testing.T) {
 	t.Parallel()
 	effort.Long(t)
 	r := tuneSmall(t, 2, `objectives=["max(lag.time) < 2 min", "records.generated < 1"]`)
-	if text := markdownOf(t, r); r.Recommended != nil || r.Tune.Best == nil || !strings.Contains(text, "--set") {
+	text := markdownOf(t, r)
+	if r.Recommended == nil || *r.Recommended != *r.Tune.Best || !strings.Contains(text, "--set") ||
+		!strings.Contains(text, "Tuning tuned does not fix") {
 		t.Error(text)
+	}
+}
+
+func TestTopicsOfOtherGroupsAreUnaffected(t *testing.T) {
+	t.Parallel()
+	spec, group := load(t, "small")
+	spec.Topics = append(spec.Topics, scenario.Topic{Name: "logs"})
+	if got := unaffectedTopics(spec, &spec.Groups[spec.GroupIndex(group)]); !slices.Equal(got, []string{"logs"}) {
+		t.Errorf("got %v", got)
+	}
+}
+
+func TestOnlyASmallSavingOfAPassingSettingIsMentioned(t *testing.T) {
+	t.Parallel()
+	today := &trial{kind: new(kind), hours: 100, usual: []float64{0.5}}
+	for _, c := range []struct {
+		hours, usage float64
+		want         bool
+	}{{99, 0.5, true}, {99, 2, false}, {101, 0.5, false}} {
+		other := &trial{kind: new(kind), hours: c.hours, usual: []float64{c.usage}}
+		s := &search{space: new(space), caution: noCaution(), trials: []*trial{today, other}}
+		if s.hasSlightlyCheaper(today) != c.want {
+			t.Errorf("%+v", c)
+		}
+	}
+}
+
+func TestTargetOnTheRateHasItsUnit(t *testing.T) {
+	t.Parallel()
+	spec, group := load(t, "small")
+	s := &search{space: newSpace(spec, &spec.Groups[spec.GroupIndex(group)])}
+	x := setting{kind: &kind{autoscaler: keda, metric: onRate}, values: [parameterCount]float64{2, 6, 9.9}}
+	if got := describeChanges(s.changes(&trial{setting: x})); !strings.Contains(got, "9.9 (records/s per pod)") {
+		t.Error(got)
 	}
 }
 
@@ -185,7 +221,7 @@ func TestImportedScaledObjectGetsOnlyItsChangedFields(t *testing.T) {
 		t.Errorf("flags %v, want %v", flags, want)
 	}
 	got := s.changes(&trial{setting: x})
-	if !slices.Equal(got, []Change{{"minReplicaCount", "1", "8"}, {"lagThreshold", "50", "670"}}) {
+	if !slices.Equal(got, []Change{{"minReplicaCount", "1", "8", ""}, {"lagThreshold", "50", "670", ""}}) {
 		t.Errorf("fields %v", got)
 	}
 }

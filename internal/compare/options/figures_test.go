@@ -1,0 +1,74 @@
+package options
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/resulttest"
+)
+
+func TestSearchIgnoresTheLossesOfOtherTopics(t *testing.T) {
+	t.Parallel()
+	option := func(name string, inOther, inOwn float64) Option {
+		run := resulttest.NewRunBuilder().WithRecordCount("acked", 100).WithRecordCount("delivered", 100-inOther-inOwn).
+			WithRecordCount("lost.acked", inOther+inOwn).
+			WithValue("records.lost.acked{topic=other}", inOther).WithValue("records.lost.acked{topic=t}", inOwn)
+		o := withRuns(t, newOption(t, name, nil, result.Fail, result.Pass), run)
+		o.Set.Objectives[0].Observed = inOther + inOwn
+		return o
+	}
+	table := NewTable(Input{
+		Options: []Option{option("today", 2, 0), option("by chance", 3, 0), option("lossy", 3, 4)},
+		Search:  &Search{Group: "g", Unrelated: []string{"records.lost.acked < 1"}, OtherTopics: []string{"other"}},
+	})
+
+	if cells := table.Columns[0].Cells; cells[1].Value != 2 || cells[2].Value != 7 {
+		t.Errorf("the losses are %v and %v, want today's 2 and 7", cells[1].Value, cells[2].Value)
+	}
+	text := summaryOf(table)
+	if !strings.HasPrefix(text, "Keep today: it meets 1 of 2 objectives") || strings.Contains(text, "Ruled out") ||
+		!strings.Contains(text, "Tuning g does not fix records.lost.acked < 1") {
+		t.Error(text)
+	}
+}
+
+func TestNinesWithHumanErrorAreThoseOfTheWeakestTopic(t *testing.T) {
+	t.Parallel()
+	set := &result.Set{Years: &result.YearlyResult{HumanError: &result.HumanErrorEffect{
+		IsExcluded: true,
+		OtherNines: map[string]result.NinesEstimate{
+			"durability.stored.nines":          {Mean: 5.2},
+			"durability.stored.nines{topic=a}": {Mean: 5.3},
+			"durability.stored.nines{topic=b}": {Mean: 4.8},
+			"durability.acked.nines{topic=b}":  {Mean: 4},
+		},
+	}}}
+	if got := humanErrorNines(true).valueOf(Run{Set: set}, ""); got != 4.8 {
+		t.Errorf("got %v nines, want 4.8", got)
+	}
+}
+
+func TestFractionsOfACountAreLabelled(t *testing.T) {
+	t.Parallel()
+	for value, want := range map[float64]string{0: "0", 2.7e-15: "almost 0", 0.48: "0.48 on average", 3: "3"} {
+		if got := (&Cell{Value: value}).format("records"); got != want {
+			t.Errorf("%v is shown as %q, want %q", value, got, want)
+		}
+	}
+}
+
+func TestStepsIncludeTheUpgradeAndTheProducers(t *testing.T) {
+	t.Parallel()
+	const upgrade = "Upgrade Kafka from 3.9 to 4.2. Then enable eligible leader replicas."
+	for override, want := range map[string]string{
+		"seed=2":                          upgrade,
+		"producers.p.config.linger.ms=20": upgrade + " Then reconfigure producer p.",
+	} {
+		table := tableOf(newOption(t, "today", []string{"cluster.kafka=3.9"}),
+			newOption(t, "new", []string{"cluster.kafka=4.2", override}))
+		if got := table.Rows[1].describeSteps(table.today); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
