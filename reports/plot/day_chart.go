@@ -100,12 +100,13 @@ func (ch *dayChart) draw(body draw.Canvas) {
 func (ch *dayChart) drawTimeAxis(area draw.Canvas) {
 	style := TextStyle(TickFontSize, MutedColour, false)
 	style.XAlign = draw.XCenter
+	area.FillText(style, vg.Point{X: area.Center().X, Y: area.Min.Y - 15}, ch.XAxis.label)
+	style.Handler = tickHandler{style.Handler}
 	for _, tick := range ch.XAxis.ticker.Ticks(ch.scale.X.Min, ch.scale.X.Max) {
 		x := area.X(ch.scale.X.Norm(tick.Value))
 		area.StrokeLine2(draw.LineStyle{Color: GridColour, Width: 0.4}, x, area.Min.Y, x, area.Max.Y)
 		area.FillText(style, vg.Point{X: x, Y: area.Min.Y - 1}, tick.Label)
 	}
-	area.FillText(style, vg.Point{X: area.Center().X, Y: area.Min.Y - 15}, ch.XAxis.label)
 }
 
 // drawPanel draws a panel's curve in c, its title above c and its events below c.

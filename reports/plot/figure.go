@@ -231,6 +231,7 @@ func NewPanel() *plot.Plot {
 		a.Label.TextStyle.Color = TextColour
 		a.Tick.Label.Font = TextStyle(TickFontSize, TextColour, false).Font
 		a.Tick.Label.Color = MutedColour
+		a.Tick.Label.Handler = tickHandler{plot.DefaultTextHandler}
 		a.Color = MutedColour
 		a.Tick.Color = MutedColour
 		a.LineStyle.Width = 0.5

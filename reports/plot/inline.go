@@ -23,7 +23,11 @@ func (f *Figure) InlineSVG() string {
 	parts := strings.Split(text, "<text ")
 	b.WriteString(parts[0])
 	for i, l := range s.labels {
-		fmt.Fprintf(&b, `<text textLength="%.4g" lengthAdjust="spacingAndGlyphs" %s`, l.length, parts[i+1])
+		fmt.Fprintf(&b, `<text textLength="%.4g" lengthAdjust="spacingAndGlyphs" `, l.length)
+		if l.overlaps {
+			b.WriteString("data-overlaps ")
+		}
+		b.WriteString(parts[i+1])
 	}
 
 	b.WriteString("<g class=\"spots\">\n")

@@ -7,23 +7,37 @@ import (
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/font"
+	"gonum.org/v1/plot/text"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// A sheet is the canvas on which every figure is drawn. It omits a label that would overprint an earlier one, which
-// thins out crowded ticks. Labels that must appear get their own space, as in a labelLane, or use PlaceLabel.
+// A sheet is the canvas on which every figure is drawn. It omits a tick label that would overprint an earlier label.
+// Any other text is always drawn, so it needs its own space, as in a labelLane, or PlaceLabel.
 type sheet struct {
 	vg.CanvasSizer
 	angle    float64 // of the text that is being drawn
+	isTick   bool    // whether that text is a tick label
 	labels   []drawnLabel
 	tooltips []tooltip
 	timeAxis string // of a time chart: the first and last time in seconds, and their x coordinates
 }
 
 type drawnLabel struct {
-	box    vg.Rectangle
-	length vg.Length // along its baseline
+	box      vg.Rectangle
+	length   vg.Length // along its baseline
+	overlaps bool      // whether it touches an earlier label, which is a fault in the layout
+}
+
+// A tickHandler draws tick labels, which a sheet may thin out.
+type tickHandler struct{ text.Handler }
+
+// Draw implements text.Handler.
+func (h tickHandler) Draw(c vg.Canvas, label string, style text.Style, at vg.Point) {
+	s := sheetOf(c)
+	s.isTick = true
+	h.Handler.Draw(c, label, style, at)
+	s.isTick = false
 }
 
 // A tooltip is a region of a figure that shows text when the pointer hovers over it.
@@ -33,12 +47,15 @@ type tooltip struct {
 }
 
 // sheetOf returns the sheet from which a canvas was cropped.
-func sheetOf(c draw.Canvas) *sheet {
-	if s, isSheet := c.Canvas.(*sheet); isSheet {
-		return s
+func sheetOf(c vg.Canvas) *sheet {
+	switch c := c.(type) {
+	case draw.Canvas:
+		return sheetOf(c.Canvas)
+	case *draw.Canvas:
+		return sheetOf(c.Canvas)
 	}
-	outer, _ := c.Canvas.(draw.Canvas)
-	return sheetOf(outer)
+	s, _ := c.(*sheet)
+	return s
 }
 
 // Rotate implements vg.Canvas. Only text is rotated, each between a Push and a Pop.
@@ -67,8 +84,8 @@ func (s *sheet) FillString(face font.Face, at vg.Point, text string) {
 	box := vg.Rectangle{
 		Min: vg.Point{X: min(a.X, b.X), Y: min(a.Y, b.Y)}, Max: vg.Point{X: max(a.X, b.X), Y: max(a.Y, b.Y)},
 	}
-	if s.isFree(box) {
-		s.labels = append(s.labels, drawnLabel{box, length})
+	if isFree := s.isFree(box); isFree || !s.isTick {
+		s.labels = append(s.labels, drawnLabel{box, length, !isFree})
 		s.CanvasSizer.FillString(face, at, text)
 	}
 }

@@ -18,6 +18,7 @@ import (
 // directory for inspection.
 func RenderFigure(t *testing.T, f *plot.Figure) (svg, picture []byte) {
 	t.Helper()
+	CheckLabels(t, f.InlineSVG())
 	var a, b bytes.Buffer
 	if err := errors.Join(f.WriteSVG(&a), f.WritePNG(&b)); err != nil {
 		t.Fatal(err)
@@ -73,7 +74,17 @@ func WordLabels(svg string) string {
 // RenderInline returns a figure as an HTML page contains it.
 func RenderInline(t *testing.T, f *plot.Figure) string {
 	t.Helper()
-	return f.InlineSVG()
+	svg := f.InlineSVG()
+	CheckLabels(t, svg)
+	return svg
+}
+
+// CheckLabels checks that no label overprints another in the charts of a page.
+func CheckLabels(t *testing.T, page string) {
+	t.Helper()
+	if labels := DistinctMatches(page, `<text [^>]*data-overlaps[^>]*>([^<]*)`); labels != "" {
+		t.Errorf("these labels overlap others:\n%s", labels)
+	}
 }
 
 // CheckContains checks that an SVG contains each of the texts.
