@@ -20,6 +20,9 @@ func dayCharts(set *result.Set) []*plot.Figure {
 	if !isDay(set) {
 		return nil
 	}
-	charts := []*plot.Figure{plot.DayChart(set, reportedLagLabel(set)), plot.IncidentChart(set), weakestTopicChart(set)}
+	return withoutNil(plot.DayChart(set, reportedLagLabel(set)), plot.IncidentChart(set), weakestTopicChart(set))
+}
+
+func withoutNil(charts ...*plot.Figure) []*plot.Figure {
 	return slices.DeleteFunc(charts, func(f *plot.Figure) bool { return f == nil })
 }

@@ -27,8 +27,8 @@ type Document struct {
 	caveats    []string            // warnings that the result may not apply, such as unread settings
 	Sections   []Section
 	Metadata   []string // how the result was produced, such as the run count and seed
-	// If leadCharts is set, an HTML page shows them below the lead instead of Chart, followed by the breakdowns.
-	leadCharts func() []*plot.Figure
+	// If moreCharts is set, only the first block of Lead is beside Chart. The other blocks and these charts follow.
+	moreCharts func() []*plot.Figure
 	stylesheet string // CSS that only some blocks of the sections need
 	HasPaths   bool   // the terminal does not split a word that is longer than a line, so that paths can be clicked
 }

@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -22,6 +23,7 @@ type finding struct {
 	details string   // sentences that qualify the clause; may be empty
 	metrics []string // unlabelled names of the metrics whose objectives the finding explains
 	labels  string   // labels of the metric that the clause reports, such as "{group=billing}"
+	records float64  // the number of lost records that the clause reports, or 0
 	style   Style
 	chart   chartBuilder // builds the chart that shows the outcome; may be nil
 
@@ -78,7 +80,19 @@ func collectFindings(set *result.Set) []finding {
 			rest = append(rest, f)
 		}
 	}
-	return append(first, rest...)
+	return append(largestLossFirst(first), largestLossFirst(rest)...)
+}
+
+// largestLossFirst sorts the findings that count lost records. The others keep their places.
+func largestLossFirst(all []finding) []finding {
+	losses := slices.DeleteFunc(slices.Clone(all), func(f finding) bool { return f.records == 0 })
+	slices.SortStableFunc(losses, func(a, b finding) int { return cmp.Compare(b.records, a.records) })
+	for i := range all {
+		if all[i].records != 0 {
+			all[i], losses = losses[0], losses[1:]
+		}
+	}
+	return all
 }
 
 func overloadFindings(set *result.Set) []finding {

@@ -70,9 +70,7 @@ func (c *listedCause) summarizeFixes(fixes []result.Fix, followsAnother bool) (l
 		}
 
 		lines = append(lines, SummaryLine{Label: fixLabel, Text: change, Style: style})
-		if fix.Improvement != "" {
-			lines = append(lines, SummaryLine{Label: "Effect", Text: fix.Improvement, Style: style})
-		}
+		lines = append(lines, lineIfAny("Effect", fix.Improvement)...) // It may name objectives that still fail.
 		if fix == last && remaining != "" {
 			lines = append(lines, SummaryLine{Label: "Remaining", Text: remaining, Style: StyleError})
 		}

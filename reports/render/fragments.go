@@ -11,7 +11,7 @@ import (
 func SummaryHTML(set, previous *result.Set) string {
 	d := resultReport(set)
 	d.Chart = nil
-	d.leadCharts = nil
+	d.moreCharts = nil
 	d.Lead = nil
 	d.overview = overviewSections(set, previous)
 	h := &htmlWriter{headingLevel: 1}

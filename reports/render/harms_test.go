@@ -74,7 +74,7 @@ consumers: [{group: g, topics: [t], members: 2, processing: 1 ms}]
 	}
 }
 
-func TestVerdictLeadsWithTheExplainedLoss(t *testing.T) {
+func TestVerdictLeadsWithTheLargestLoss(t *testing.T) {
 	t.Parallel()
 	set := &result.Set{
 		Replications: 1,
@@ -83,9 +83,8 @@ func TestVerdictLeadsWithTheExplainedLoss(t *testing.T) {
 			{Name: "records.lost.skipped", Mean: 14000},
 		},
 		Objectives: []result.ObjectiveResult{{Metric: "durability.end_to_end", Verdict: result.Fail}},
-		Cause:      &result.Cause{Metric: "records.lost.skipped"},
 	}
-	if first := collectFindings(set)[0]; !slices.Contains(first.metrics, set.Cause.Metric) {
+	if first := collectFindings(set)[0]; !first.isAbout("records.lost.skipped") {
 		t.Errorf("the first finding is %q, want the skipped records", first.clause)
 	}
 }

@@ -129,8 +129,9 @@ func (d *Document) writeFirstScreen(h *htmlWriter) {
 	}
 
 	layout := "with-text"
-	if d.leadCharts != nil {
-		layout = "text-only"
+	besideChart, belowChart := d.Lead, []Block(nil)
+	if d.moreCharts != nil {
+		besideChart, belowChart = splitAt(d.Lead, 1)
 	} else if len(d.Lead) == 0 { // A wide screen then has room for the key figures next to the chart.
 		layout = "chart-only"
 	}
@@ -145,10 +146,11 @@ func (d *Document) writeFirstScreen(h *htmlWriter) {
 			h.writeFigure(f)
 		}
 	}
-	Section{Blocks: d.Lead}.writeHTML(h)
+	Section{Blocks: besideChart}.writeHTML(h)
 	h.writef("</div>\n")
-	if d.leadCharts != nil {
-		ChartGrid{Build: d.leadCharts}.writeHTML(h)
+	Section{ID: "fixes", Blocks: belowChart}.writeHTML(h)
+	if d.moreCharts != nil {
+		ChartGrid{Build: d.moreCharts}.writeHTML(h)
 	}
 	d.breakdowns.writeHTML(h)
 }

@@ -78,8 +78,7 @@ func (k *countKind) findingIn(set *result.Set, topics string) (f finding, found 
 	return f, true
 }
 
-// lossFindings returns a finding for each kind of record loss that occurred. The one that the result explains comes
-// first if it is skipped records, which are the consequence of a smaller loss.
+// lossFindings returns a finding for each kind of record loss that occurred.
 func lossFindings(set *result.Set) (all []finding) {
 	for _, kind := range lossKinds {
 		f, found := kind.findingIn(set, formatTopicNames(set, set.TopicsWithLoss(kind.metric)))
@@ -91,7 +90,7 @@ func lossFindings(set *result.Set) (all []finding) {
 		f.isAboutLoss = true
 		f.chart = plot.WritesLeadChart
 		f.metrics = append(f.metrics, metricname.DurabilityEndToEnd, metricname.DurabilityEndToEndNines)
-		position := len(all)
+		f.records = set.MeanOrZero(kind.metric)
 		switch kind.metric {
 		case metricname.RecordsLostAcked:
 			f.isInTable = isWholeTable(topicLabels(set), maxTopicRows)
@@ -103,12 +102,8 @@ func lossFindings(set *result.Set) (all []finding) {
 			f.details = describeExtrapolation(set, kind.metric)
 		case metricname.RecordsLostRetention:
 			f.chart = lagChart(mostLaggingGroupLabel(set))
-		case metricname.RecordsLostSkipped:
-			if set.Cause != nil && set.Cause.Metric == kind.metric {
-				position = 0
-			}
 		}
-		all = slices.Insert(all, position, f)
+		all = append(all, f)
 	}
 	return all
 }
@@ -218,11 +213,15 @@ func summarizeUnknownLoss(set *result.Set) []SummaryLine {
 
 // lostFraction returns the fraction of the generated records that were lost in any way.
 func lostFraction(set *result.Set) float64 {
-	lost := 0.0
+	return min(1, lostRecords(set, "")/max(1, set.MeanOrZero(metricname.RecordsGenerated)))
+}
+
+// lostRecords returns the mean number of records with the given labels that a run loses in any way.
+func lostRecords(set *result.Set, labels string) (lost float64) {
 	for _, kind := range lossKinds {
-		lost += set.MeanOrZero(kind.metric)
+		lost += set.MeanOrZero(kind.metric + labels)
 	}
-	return min(1, lost/max(1, set.MeanOrZero(metricname.RecordsGenerated)))
+	return lost
 }
 
 // isRare reports whether the mean of a count is not typical of any run.

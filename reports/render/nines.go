@@ -65,6 +65,9 @@ func failedYearlyFindings(set *result.Set) (all []finding) {
 			}
 			_, f.labels = result.SplitMetricName(o.Metric)
 			f.isOfFurtherAnalysis = true
+			if d := result.DurabilityOf(o.Metric); d != nil {
+				f.records = set.Yearly.MeanOrZero(d.Losses[0])
+			}
 			f.chart = nil // It would be built from the wrong result.
 			all = append(all, f)
 			break

@@ -65,7 +65,7 @@ func newOverviewTable(set *result.Set, key string, labels []string, columns []ov
 		row := rows[l]
 		for i := range columns {
 			decidesWhole := len(labels) == 1 || (columns[i].isPeak && harms[l][i] == worst[i])
-			row.CellStyles = append(row.CellStyles, columns[i].styleOf(set, l, decidesWhole))
+			row.CellStyles = append(row.CellStyles, columns[i].styleOf(set, l, harms[l][i], decidesWhole))
 		}
 		t.Rows = append(t.Rows, row)
 	}
@@ -98,11 +98,13 @@ func nameInLabels(labels, key string) string {
 }
 
 // styleOf returns the style of the worst verdict on a cell. An objective without labels judges only a cell that decides
-// the figure of the whole result.
-func (c *overviewColumn) styleOf(set *result.Set, labels string, decidesWhole bool) Style {
+// the figure of the whole result, or that fails it alone.
+func (c *overviewColumn) styleOf(set *result.Set, labels string, harm float64, decidesWhole bool) Style {
 	for _, o := range objectivesByUrgency(set.Objectives) {
 		analysis, metric := scenario.AnalysisOf(o.Metric)
-		isJudged := metric == c.metric+labels || (metric == c.metric && decidesWhole)
+		coversRow := metric == c.metric || (o.WeakestTopic != "" && result.BaseName(metric) == c.metric)
+		isJudged := metric == c.metric+labels || (metric == c.metric && decidesWhole) ||
+			(coversRow && failsAlone(&o, harm))
 		if c.isPeak && analysis == scenario.OwnRuns { // A percentile says nothing about the peak.
 			isJudged = isJudged && strings.HasPrefix(o.Expression, "max(")
 		}
@@ -111,6 +113,19 @@ func (c *overviewColumn) styleOf(set *result.Set, labels string, decidesWhole bo
 		}
 	}
 	return StyleNormal
+}
+
+// failsAlone reports whether the harm of one cell is enough to fail an objective.
+func failsAlone(o *result.ObjectiveResult, harm float64) bool {
+	statistic, condition := splitObjective(o.Expression)
+	function, _, hasFunction := strings.Cut(statistic, "(")
+	if o.Verdict != result.Fail || harm == 0 || (hasFunction && function != "max" && function != "mean") {
+		return false
+	}
+	if strings.HasPrefix(condition, ">") {
+		return o.Unit == "nines" && result.MaxMeaningfulNines-harm < o.Limit
+	}
+	return o.Unit != "nines" && harm > o.Limit
 }
 
 // showChangesFrom puts the earlier figure in front of each one that has changed.
@@ -126,12 +141,17 @@ func (t *overviewTable) showChangesFrom(previous *overviewTable) {
 	}
 }
 
-// section returns the first rows of the table, followed by notes.
-func (t *overviewTable) section(maxRows int, notes ...string) Section {
+// section returns the worst rows of the table, followed by notes. It first omits the topics that lose no records.
+func (t *overviewTable) section(set *result.Set, maxRows int, notes ...string) Section {
 	shown := t.Table
-	var rest []TableRow
-	shown.Rows, rest = splitAt(t.Rows, maxRows)
-	notes = slices.Insert(notes, 0, format.Sentence(referTo(allRowsTitle, len(rest))))
+	shown.Rows = slices.Clone(t.Rows)
+	for i, labels := range slices.Backward(t.labels) {
+		if len(shown.Rows) > maxRows && nameInLabels(labels, "topic") != "" && lostRecords(set, labels) == 0 {
+			shown.Rows = slices.Delete(shown.Rows, i, i+1)
+		}
+	}
+	shown.Rows, _ = splitAt(shown.Rows, maxRows)
+	notes = slices.Insert(notes, 0, format.Sentence(referTo(allRowsTitle, len(t.Rows)-len(shown.Rows))))
 	return NewSection("", append([]Block{&shown}, Paragraphs(FaintParagraph, notes...)...)...)
 }
 
@@ -157,11 +177,11 @@ func overviewSections(set, previous *result.Set) (all []Section) {
 	}
 
 	if len(topics.Rows) > 0 {
-		all = append(all, topics.section(maxTopicRows, describePeriods(set), describeNines(set, topics.labels),
+		all = append(all, topics.section(set, maxTopicRows, describePeriods(set), describeNines(set, topics.labels),
 			describeUnreadTopics(set), describeWorstTruncation(set)))
 	}
 	if len(groups.Rows) > 0 {
-		all = append(all, groups.section(maxGroupRows, describeHighestLag(set)))
+		all = append(all, groups.section(set, maxGroupRows, describeHighestLag(set)))
 	}
 	return all
 }

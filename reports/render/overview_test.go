@@ -17,7 +17,7 @@ func TestWorstTopicComesFirstAndOnlyJudgedCellsHaveColour(t *testing.T) {
 	})
 	set.Objectives = []result.ObjectiveResult{
 		{Metric: "records.lost.acked{topic=clickstream}", Verdict: result.Pass},
-		{Expression: "max(produce.stall) < 6 s", Metric: "produce.stall", Verdict: result.Fail},
+		{Expression: "max(produce.stall) < 6 s", Metric: "produce.stall", Limit: 6, Verdict: result.Fail},
 		{
 			Expression: "p50(produce.stall{topic=payments}) < 1 s",
 			Metric:     "produce.stall{topic=payments}",

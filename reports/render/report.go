@@ -46,7 +46,10 @@ func resultReport(set *result.Set) *Document {
 
 	d.breakdowns = mainBreakdowns(set)
 	if isDay(set) && plot.HasDayChart(set) {
-		d.leadCharts = func() []*plot.Figure { return dayCharts(set) }
+		d.Chart = func() *plot.Figure { return plot.DayChart(set, reportedLagLabel(set)) }
+		d.moreCharts = func() []*plot.Figure {
+			return withoutNil(plot.IncidentChart(set), weakestTopicChart(set))
+		}
 	} else {
 		d.Chart = func() *plot.Figure { return leadChart(set, findings) }
 	}

@@ -88,6 +88,7 @@ func renderHTML(t *testing.T, set *result.Set) string {
 	if err := render.WriteHTML(&b, set); err != nil {
 		t.Fatal(err)
 	}
+	pagetest.CheckLabels(t, b.String())
 	return b.String()
 }
 

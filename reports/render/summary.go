@@ -98,9 +98,10 @@ func listFindings(set *result.Set, findings []finding) (lines, notes SummaryList
 	}
 
 	var rest SummaryList
-	shorten := func(all SummaryList, limit int) SummaryList {
+	shorten := func(all SummaryList, limit int, uncut ...SummaryLine) SummaryList {
 		first, others := splitAt(all, limit)
 		rest = append(rest, others...)
+		first = groupByLabel(append(first, uncut...))
 		return append(first, lineIfAny("More", referTo(moreFindingsTitle, len(others)))...)
 	}
 	for i := range findings {
@@ -108,11 +109,21 @@ func listFindings(set *result.Set, findings []finding) (lines, notes SummaryList
 			lines = append(lines, f.summaryLine())
 		}
 	}
-	lines = append(shorten(lines, maxFindings), summarizeGaps(set)...)
+	lines = shorten(lines, maxFindings, summarizeGaps(set)...)
 	notes = shorten(buildNotes(set), maxNotes)
 
 	lines = slices.Concat(SummarizeTraffic(&set.About), summarizeFaults(set), lines)
-	return lines, notes, foldedSection("more-findings", moreFindingsTitle, rest)
+	return lines, notes, foldedSection("more-findings", moreFindingsTitle, groupByLabel(rest))
+}
+
+// groupByLabel moves each line up to the earlier ones with its label, so that the label is printed once.
+func groupByLabel(lines SummaryList) SummaryList {
+	firstWithLabel := func(line SummaryLine) int {
+		return slices.IndexFunc(lines, func(other SummaryLine) bool { return other.Label == line.Label })
+	}
+	return slices.SortedStableFunc(slices.Values(lines), func(a, b SummaryLine) int {
+		return firstWithLabel(a) - firstWithLabel(b)
+	})
 }
 
 // summarizeGaps returns the few lines on what the figures leave out. They qualify the answer, so no limit cuts them.

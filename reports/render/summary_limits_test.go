@@ -78,7 +78,7 @@ func TestSummaryHasEveryKindOfLoss(t *testing.T) {
 	t.Parallel()
 	values := map[string]float64{"records.lost.acked{topic=clickstream}": 10}
 	for i, kind := range lossKinds {
-		values[kind.metric] = float64(10 + i)
+		values[kind.metric] = float64(10 - i) // The acknowledged records lead, or only the table would have them.
 	}
 	text := strings.ToLower(oneLine(terminalText(t, zoneLossResult(values))))
 	for _, name := range result.LostRecordMetricNames {

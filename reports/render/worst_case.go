@@ -318,6 +318,7 @@ func failedWorstCaseFindings(set *result.Set) []finding {
 			describeWorstLoss(loss.Found, loss.IsLowerBound, loss.Measure) + where,
 		metrics:             []string{loss.Measure.Metric()},
 		labels:              scenario.WorstOf(loss.Case.Faults).Label(loss.Case.Labels()),
+		records:             loss.Found,
 		isInTable:           true,
 		isOfFurtherAnalysis: true,
 	}}
