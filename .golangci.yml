@@ -182,7 +182,7 @@ linters:
         tests:
           list-mode: original
           files: [$test, "**/kafkatest/*.go"]
-          allow: [$gostd, github.com/kafkasim/kafkasim, gonum.org/v1/gonum, github.com/twmb/franz-go, github.com/testcontainers/testcontainers-go, github.com/moby/moby, github.com/google/go-cmp, github.com/cockroachdb/datadriven, github.com/rogpeppe/go-internal, github.com/goccy/go-yaml, github.com/santhosh-tekuri/jsonschema, github.com/modelcontextprotocol/go-sdk/mcp, github.com/spf13/cobra, github.com/spf13/pflag, github.com/pavlo-v-chernykh/keystore-go, github.com/youmark/pkcs8, software.sslmate.com/src/go-pkcs12, golang.org/x/sys, k8s.io/api, k8s.io/apimachinery]
+          allow: [$gostd, github.com/kafkasim/kafkasim, gonum.org/v1/gonum, gonum.org/v1/plot, github.com/twmb/franz-go, github.com/testcontainers/testcontainers-go, github.com/moby/moby, github.com/google/go-cmp, github.com/cockroachdb/datadriven, github.com/rogpeppe/go-internal, github.com/goccy/go-yaml, github.com/santhosh-tekuri/jsonschema, github.com/modelcontextprotocol/go-sdk/mcp, github.com/spf13/cobra, github.com/spf13/pflag, github.com/pavlo-v-chernykh/keystore-go, github.com/youmark/pkcs8, software.sslmate.com/src/go-pkcs12, golang.org/x/sys, k8s.io/api, k8s.io/apimachinery]
   exclusions:
     rules:
       # The command line, the harness and the reader of repositories are the impure shell: they read the clock and the environment.

@@ -126,13 +126,14 @@ func summarizeConsumerHours(set *result.Set) []SummaryLine {
 	if set.MeanOrZero(metricname.NodesTime) > 0 {
 		text += ", " + hoursOf(metricname.NodesTime) + " node-hours"
 	}
+	clauses := []string{text}
 	for _, decisions := range decisionsByGroup(set) {
 		if d := &decisions[0]; d.Concurrency > 1 { // The table of groups counts consumers.
 			most := set.MaxOrZero(metricname.ConsumersMembers + metricname.OfGroup(d.Group))
-			text += "; " + d.Group + " has up to " + d.DescribeGroupSize(int(most)/d.Concurrency)
+			clauses = append(clauses, d.Group+" has up to "+d.DescribeGroupSize(int(most)/d.Concurrency))
 		}
 	}
-	return lineIfAny("Consumers", text)
+	return lineIfAny("Consumers", strings.Join(clauses, "; "))
 }
 
 // observedRunsSuffix returns a phrase such as ", in 3 of 20 runs", or "" if the metric has a value

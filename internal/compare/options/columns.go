@@ -147,9 +147,7 @@ func (t *Table) newObjectiveColumn(first *result.ObjectiveResult, all []measure)
 	}
 
 	t.fill(&c, func(r *Row) Cell {
-		if analysis == scenario.OwnRuns {
-			r = t.rowForLosses(r, []string{base}, labels)
-		}
+		r = t.rowForLosses(r, []string{base}, labels, analysis)
 		o := findObjective(r.results, first.Expression)
 		if o == nil {
 			return Cell{Value: math.NaN()}
@@ -338,10 +336,7 @@ func (t *Table) newMeasureColumn(m *measure, labels string, analysis scenario.An
 	t.fill(&c, func(r *Row) Cell {
 		merged := Cell{Value: math.NaN()}
 		isUnlike := false
-		if analysis == scenario.OwnRuns {
-			r = t.rowForLosses(r, m.sources(), labels)
-		}
-		for _, run := range r.runs() {
+		for _, run := range t.rowForLosses(r, m.sources(), labels, analysis).runs() {
 			if run.Set = run.Set.OfAnalysis(analysis); run.Set == nil {
 				continue
 			}
@@ -367,9 +362,10 @@ func (t *Table) newMeasureColumn(m *measure, labels string, analysis scenario.An
 
 // rowForLosses returns today's row in place of another row of a search, if both lose records only in topics that the
 // group does not affect. The other rows have fewer runs, so their own figures would differ by chance.
-func (t *Table) rowForLosses(r *Row, metrics []string, labels string) *Row {
+func (t *Table) rowForLosses(r *Row, metrics []string, labels string, analysis scenario.Analysis) *Row {
 	today := &t.Rows[t.Reference()]
-	if t.Search == nil || !isLossMetric(metrics[0]) || !(today.Set.SumOfMeans(metrics, labels) > 0) {
+	isOwnLoss := analysis == scenario.OwnRuns && isLossMetric(metrics[0])
+	if t.Search == nil || !isOwnLoss || !(today.Set.SumOfMeans(metrics, labels) > 0) {
 		return r
 	}
 
