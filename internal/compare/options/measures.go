@@ -142,7 +142,7 @@ func humanErrorNines(hasHumanError bool) measure {
 		}
 
 		lowest := pooled.Mean
-		for name := range run.Set.Years.HumanError.OtherNines {
+		for name := range run.Set.Years.HumanError.OtherNines { // order: a minimum does not depend on it.
 			if result.BaseName(name) == metricname.DurabilityStoredNines {
 				m, _ := run.Set.NinesByHumanError(name, hasHumanError)
 				if m.Mean < lowest && !m.Bound { // The bound of a topic without losses only reflects its low traffic.
