@@ -42,6 +42,14 @@ type setting struct {
 	values [parameterCount]float64
 }
 
+// moved returns the setting with one value some steps further up its ladder, or at its end. The ladder must not be empty.
+func (x setting) moved(parameter, steps int) setting {
+	ladder := x.kind.ladders[parameter]
+	at, _ := slices.BinarySearch(ladder, x.values[parameter])
+	x.values[parameter] = ladder[max(0, min(at+steps, len(ladder)-1))]
+	return x
+}
+
 // name returns the name of the kind's row in a comparison.
 func (k *kind) name() string {
 	switch {

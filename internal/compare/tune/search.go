@@ -129,16 +129,46 @@ func (s *search) explore(ctx context.Context) {
 		s.screen(ctx, s.try(ctx, startingSettings(k)...), 2)
 	}
 
-	for len(open) > 0 && s.usedShare() < 1 && s.err == nil {
-		k := slices.MinFunc(open, func(a, b *kind) int { return cmp.Compare(s.priority(a), s.priority(b)) })
-		if s.hasConverged(k) || !s.breed(ctx, k) {
-			open = slices.DeleteFunc(open, func(other *kind) bool { return other == k })
-		}
-		s.screen(ctx, s.trialsOf(k), 2+int(s.usedShare()*screeningRuns/2))
-	}
+	const shareBeforeSweep = 0.7 // The rest of the budget refines what the sweep finds.
+	s.evolve(ctx, open, shareBeforeSweep)
+	s.sweep(ctx)
+	s.evolve(ctx, open, 1)
 
 	if twin != nil {
 		s.try(ctx, s.translate(onLoad[0], twin)...)
+	}
+}
+
+// evolve breeds the settings of some kinds until they have converged, or a share of the budget is used.
+func (s *search) evolve(ctx context.Context, open []*kind, share float64) {
+	for len(open) > 0 && s.usedShare() < share && s.err == nil {
+		k := slices.MinFunc(open, func(a, b *kind) int { return cmp.Compare(s.priority(a), s.priority(b)) })
+		if s.hasConverged(k) || !s.breed(ctx, k) {
+			open = lists.Filter(open, func(other *kind) bool { return other != k })
+		}
+		s.screen(ctx, s.trialsOf(k), 2+int(s.usedShare()*screeningRuns/2))
+	}
+}
+
+// sweep bisects each ladder of the best setting for the last value towards fewer pods that passes. The short steps of
+// mutations stall where the cost is flat or rugged over a wide range, as it is below a suitable lag threshold.
+func (s *search) sweep(ctx context.Context) {
+	for _, i := range []int{window, target, maximum, minimum} {
+		best := s.screen(ctx, s.trials, 2)
+		if best == nil || best.kind.autoscaler == fixed {
+			return
+		}
+
+		ladder := best.kind.ladders[i]
+		at, _ := slices.BinarySearch(ladder, best.values[i])
+		direction, rungs := -1, at
+		if i == target {
+			direction, rungs = 1, len(ladder)-1-at
+		}
+		sort.Search(rungs, func(n int) bool {
+			x := best.moved(i, direction*(n+1))
+			return x.values[minimum] > x.values[maximum] || !slices.ContainsFunc(s.try(ctx, x), s.passes)
+		})
 	}
 }
 
@@ -282,8 +312,7 @@ func (s *search) mutate(parent *trial) (x setting, isPromising bool) {
 		if s.random.Bernoulli(0.5) {
 			steps = -steps
 		}
-		at, _ := slices.BinarySearch(ladder, x.values[i])
-		x.values[i] = ladder[max(0, min(at+steps, len(ladder)-1))]
+		x = x.moved(i, steps)
 
 		addsPods := (x.values[i] > parent.values[i]) != (i == target)
 		isPromising = isPromising || (x.values[i] != parent.values[i] && addsPods != s.passes(parent))
@@ -296,18 +325,13 @@ func (s *search) mutate(parent *trial) (x setting, isPromising bool) {
 }
 
 // translate returns the best setting of one kind for another, with targets just below the same utilization.
-func (s *search) translate(from, to *kind) (all []setting) {
+func (s *search) translate(from, to *kind) []setting {
 	best := cmp.Or(s.choose(s.ranked(from)), s.closest(s.trialsOf(from)))
 	if best == nil || len(from.ladders[target]) == 0 || len(to.ladders[target]) == 0 {
 		return nil
 	}
 
-	ladder := to.ladders[target]
-	at, _ := slices.BinarySearch(ladder, best.values[target]*ladder[0]/from.ladders[target][0])
-	for _, steps := range []int{1, 3, 6} {
-		x := setting{to, best.values}
-		x.values[target] = ladder[max(0, min(at-steps, len(ladder)-1))]
-		all = append(all, x)
-	}
-	return all
+	x := setting{to, best.values}
+	x.values[target] = best.values[target] * to.ladders[target][0] / from.ladders[target][0]
+	return []setting{x.moved(target, -1), x.moved(target, -3), x.moved(target, -6)}
 }
