@@ -42,7 +42,7 @@ func timeFigures(t *options.Table) (figures []*plot.Figure) {
 }
 
 // styledLine returns the line of an option, without its data. The recommended option and today's have their colours of
-// the trade-off plot. No other line has a colour that has a meaning there.
+// the trade-off plot. No other line has the colour of a recommended or ruled-out option.
 func styledLine(t *options.Table, row int) plot.ChartLine {
 	line := plot.ChartLine{Label: t.Rows[row].Heading}
 	if kind := kindOf(t, row); kind == recommended || kind == today {

@@ -114,10 +114,14 @@ func (t *Table) anyHasVerdict(expression string, v result.Verdict) bool {
 	return t.anyResult(expression, func(o *result.ObjectiveResult) bool { return o.Verdict == v })
 }
 
-// isBeyondSearch reports whether no option meets an objective, for a reason other than the group of the search.
+// isBeyondSearch reports whether no option meets an objective, for a reason other than the group of the search. An option
+// with fewer runs than today may pass by chance, so it does not count.
 func (t *Table) isBeyondSearch(expression string) bool {
-	return t.Search != nil && slices.Contains(t.Search.Unrelated, expression) &&
-		!t.anyHasVerdict(expression, result.Pass)
+	meetsIt := func(r Row) bool {
+		o := findObjective(r.results, expression)
+		return o != nil && o.Verdict == result.Pass && r.Set.Replications >= t.Replications
+	}
+	return t.Search != nil && slices.Contains(t.Search.Unrelated, expression) && !slices.ContainsFunc(t.Rows, meetsIt)
 }
 
 // countsAgainst reports whether an objective that neither passes nor fails rules its option out.
@@ -126,13 +130,17 @@ func (t *Table) countsAgainst(o *result.ObjectiveResult) bool {
 	case t.anyHasVerdict(o.Expression, result.Pass):
 		return true
 	case !t.anyHasVerdict(o.Expression, result.Fail):
-		return isProbablyMissed(o) && t.isProbablyMetByAny(o.Expression)
+		isProbablyMet := func(other *result.ObjectiveResult) bool { return !isProbablyMissed(other) }
+		return isProbablyMissed(o) && t.anyResult(o.Expression, isProbablyMet)
 	case isProbablyMissed(o) || (o.Verdict == result.NoData && isLossMetric(o.Metric)): // acks=0 hides its losses.
 		return true
 	}
 
 	// The failure of another option is no evidence against one that lacks only runs, or what today's file lacks too.
-	today := findObjective(t.Rows[t.Reference()].results, o.Expression)
+	var today *result.ObjectiveResult
+	if t.TodayRow != nil {
+		today = findObjective(t.Rows[*t.TodayRow].results, o.Expression)
+	}
 	isLikeToday := today != nil && today.Verdict == o.Verdict && today.RestsOnGuesses() == o.RestsOnGuesses()
 	return o.Needs == 0 && !isLikeToday
 }
@@ -148,10 +156,6 @@ func describeDoubt(o *result.ObjectiveResult) string {
 		return "needs " + format.Count(o.Needs, "run") + " to confirm " + o.Expression
 	}
 	return "is inconclusive on " + o.Expression + render.PrefixIfAny(": ", o.Words)
-}
-
-func (t *Table) isProbablyMetByAny(expression string) bool {
-	return t.anyResult(expression, func(o *result.ObjectiveResult) bool { return !isProbablyMissed(o) })
 }
 
 func isProbablyMissed(o *result.ObjectiveResult) bool {

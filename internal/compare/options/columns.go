@@ -28,7 +28,6 @@ type Column struct {
 	Section Section `json:"-"`
 	Limit   string  `json:"-"` // the end of the objective, such as "< 5 min"
 
-	expression string // of an objective
 	role       role
 	direction  scenario.MetricDirection
 	limit      float64
@@ -125,7 +124,7 @@ func (t *Table) newObjectiveColumn(first *result.ObjectiveResult, all []measure)
 	c := Column{
 		Name: first.Metric, Metric: first.Metric, Unit: first.Unit, IsObjective: true, Section: Objectives,
 		Limit: limitPattern().FindString(first.Expression), limit: first.Limit, isShown: true,
-		direction: scenario.MoreIsBetter, expression: first.Expression,
+		direction: scenario.MoreIsBetter,
 	}
 	if isUpperLimit(first.Expression) {
 		c.direction = scenario.LessIsBetter
@@ -147,7 +146,7 @@ func (t *Table) newObjectiveColumn(first *result.ObjectiveResult, all []measure)
 	}
 
 	t.fill(&c, func(r *Row) Cell {
-		r = t.rowForLosses(r, []string{base}, labels, analysis)
+		r = t.rowForObjective(r, first)
 		o := findObjective(r.results, first.Expression)
 		if o == nil {
 			return Cell{Value: math.NaN()}
@@ -360,12 +359,23 @@ func (t *Table) newMeasureColumn(m *measure, labels string, analysis scenario.An
 	return c
 }
 
+// rowForObjective is rowForLosses for the metric of an objective.
+func (t *Table) rowForObjective(r *Row, o *result.ObjectiveResult) *Row {
+	analysis, metric := scenario.AnalysisOf(o.Metric)
+	base, labels := result.SplitMetricName(metric)
+	return t.rowForLosses(r, []string{base}, labels, analysis)
+}
+
 // rowForLosses returns today's row in place of another row of a search, if both lose records only in topics that the
 // group does not affect. The other rows have fewer runs, so their own figures would differ by chance.
 func (t *Table) rowForLosses(r *Row, metrics []string, labels string, analysis scenario.Analysis) *Row {
+	if t.Search == nil || len(t.Rows) == 0 { // Today's row is the first to be built.
+		return r
+	}
+
 	today := &t.Rows[t.Reference()]
 	isOwnLoss := analysis == scenario.OwnRuns && isLossMetric(metrics[0])
-	if t.Search == nil || !isOwnLoss || !(today.Set.SumOfMeans(metrics, labels) > 0) {
+	if !isOwnLoss || !(today.Set.SumOfMeans(metrics, labels) > 0) {
 		return r
 	}
 

@@ -33,6 +33,29 @@ func TestSearchIgnoresTheLossesOfOtherTopics(t *testing.T) {
 	}
 }
 
+// The rows that only illustrate a kind have fewer runs than today and the best.
+func TestSearchIgnoresAPassInFewerRuns(t *testing.T) {
+	t.Parallel()
+	option := func(name string, runs int, verdict result.Verdict) Option {
+		o := newOption(t, name, nil, result.Pass, verdict)
+		o.Set.Replications = runs
+		o.IsPreferred = name == "best"
+		return o
+	}
+
+	for runs, want := range map[int]string{6: "best", 20: "other"} {
+		table := NewTable(Input{
+			Options: []Option{
+				option("today", 20, result.Fail), option("best", 20, result.Fail), option("other", runs, result.Pass),
+			},
+			Search: &Search{Group: "g", Unrelated: []string{"rebalances < 1"}},
+		})
+		if got := table.Rows[*table.Recommended].Name; got != want {
+			t.Errorf("with a pass in %d runs, %s is recommended, want %s", runs, got, want)
+		}
+	}
+}
+
 func TestNinesWithHumanErrorAreThoseOfTheWeakestTopic(t *testing.T) {
 	t.Parallel()
 	set := &result.Set{Years: &result.YearlyResult{HumanError: &result.HumanErrorEffect{

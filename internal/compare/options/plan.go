@@ -150,8 +150,8 @@ func (r *Row) groupsBehindWithoutZone() (names []string) {
 	return names
 }
 
-// describeSteps returns the steps from today's cluster to that of a row, or "" if only settings of brokers or topics
-// change.
+// describeSteps returns the steps from today's cluster to that of a row, or "" if only the configuration of
+// brokers, topics or consumers changes.
 func (r *Row) describeSteps(today *scenario.Spec) string {
 	if today == nil || r.Spec == nil || len(r.MoreRuns) > 0 {
 		return ""

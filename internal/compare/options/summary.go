@@ -284,7 +284,7 @@ func (t *Table) summarizeRecommendation() (lines render.SummaryList) {
 	for _, text := range r.Weakens {
 		lines = addLine(lines, "Weaker", format.Sentence("for "+text))
 	}
-	lines = addLine(lines, "Caveat", t.describeCaveats(r))
+	lines = addLine(lines, "Caveat", r.describeCaveats())
 	if t.Search == nil { // A search lists the fields to change.
 		lines = addLine(lines, "Getting there", r.describeSteps(t.today))
 	}
@@ -308,18 +308,17 @@ func (t *Table) listDifferences(row int, isWorse bool) string {
 	return render.CapitalizeWords(text)
 }
 
-func (t *Table) describeCaveats(r *Row) string {
-	var caveats, sentences []string
+func (r *Row) describeCaveats() string {
+	var clauses []string
 	for i := range r.results {
-		o := &r.results[i]
-		if o.Caveat == "" || slices.Contains(caveats, o.Caveat) {
-			continue
+		if o := &r.results[i]; o.Verdict == result.Pass && o.Caveat != "" {
+			clauses = append(clauses, o.Expression+" is met, but "+o.Caveat)
 		}
-		caveats = append(caveats, o.Caveat)
-		c := lists.FindRef(t.Columns, func(c Column) bool { return c.expression == o.Expression })
-		sentences = append(sentences, format.Sentence(c.Title+" "+c.Limit+" is met, but "+o.Caveat))
 	}
-	return render.PrefixIfAny("For "+r.Name+": ", strings.Join(sentences, " "))
+	if len(clauses) == 0 {
+		return ""
+	}
+	return "For " + r.Name + ": " + strings.Join(clauses, "; ") + "."
 }
 
 // describeRejection returns what a row misses, and what suffers most if that is severe.

@@ -225,6 +225,7 @@ func (t *Table) newRow(o Option) Row {
 	verdict := result.Pass
 	for i := range r.results {
 		x := &r.results[i]
+		*x = *cmp.Or(findObjective(t.rowForObjective(&r, x).results, x.Expression), x)
 		r.Objectives = append(r.Objectives,
 			ObjectiveOutcome{x.Expression, x.Verdict.String(), result.Figure(x.Observed), x.Unit})
 		if severity(x.Verdict) > severity(verdict) {

@@ -148,6 +148,17 @@ func TestCheapestOptionThatQualifiesIsRecommended(t *testing.T) {
 	}
 }
 
+func TestOrderOfValuesDoesNotDecideWithoutARowForToday(t *testing.T) {
+	t.Parallel()
+	undecided := newOption(t, "undecided", []string{"cluster.brokers=9"}, result.Inconclusive)
+	failing := newOption(t, "failing", []string{"cluster.brokers=12"}, result.Fail)
+	for _, all := range [][]Option{{undecided, failing}, {failing, undecided}} {
+		if table := NewTable(Input{Today: newOption(t, "today", nil).Spec, Options: all}); table.Recommended != nil {
+			t.Errorf("with %s first: %s", all[0].Name, summaryOf(table))
+		}
+	}
+}
+
 func TestOptionThatDropsAnObjectiveIsRuledOut(t *testing.T) {
 	t.Parallel()
 	table := tableOf(

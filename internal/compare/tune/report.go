@@ -246,9 +246,15 @@ func (r *Result) Report() *render.Document {
 		return d
 	}
 
+	best := &r.Rows[*r.Tune.Best]
+	if r.Recommended != nil && *r.Recommended != *r.Tune.Best {
+		d.AddLeadLine("Tried", tried+". Only "+best.Name+" was confirmed with 10 % more traffic and other seeds.")
+		return d
+	}
+
 	var lines render.SummaryList
 	add := func(label, text string) { lines = append(lines, render.SummaryLine{Label: label, Text: text}) }
-	if best := &r.Rows[*r.Tune.Best]; r.Recommended == nil {
+	if r.Recommended == nil {
 		add("Best", best.Name+", which meets the objectives as far as they depend on "+r.Tune.Group+".")
 		lines = append(lines, best.FlagLines()...)
 	}

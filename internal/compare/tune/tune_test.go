@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/compare"
+	"github.com/kafkasim/kafkasim/internal/compare/options"
 	"github.com/kafkasim/kafkasim/internal/study/fixes"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -104,6 +105,26 @@ func TestFlagsAreShownIfAnUnrelatedObjectiveFails(t *testing.T) {
 	if r.Recommended == nil || *r.Recommended != *r.Tune.Best || !strings.Contains(text, "--set") ||
 		!strings.Contains(text, "Tuning tuned does not fix") {
 		t.Error(text)
+	}
+}
+
+func TestFieldsOfARuledOutSettingAreNotAdvised(t *testing.T) {
+	t.Parallel()
+	spec, _ := load(t, "small")
+	option := func(name string, verdict result.Verdict) options.Option {
+		met := result.ObjectiveResult{Expression: "rebalances < 1", Metric: "rebalances", Verdict: verdict}
+		set := &result.Set{Plane: "flow", Replications: 1, Objectives: []result.ObjectiveResult{met}}
+		return options.Option{Name: name, Spec: spec, Set: set}
+	}
+
+	for verdict, want := range map[result.Verdict]bool{result.Pass: true, result.Fail: false} {
+		best := option("lag-based", verdict)
+		best.IsPreferred = true
+		table := options.NewTable(options.Input{Options: []options.Option{option("today", result.Pass), best}})
+		outcome := Outcome{Best: new(1), Object: "ScaledObject", Changes: []Change{{Field: "maxReplicaCount", To: "6"}}}
+		if text := markdownOf(t, &Result{table, outcome}); strings.Contains(text, "maxReplicaCount") != want {
+			t.Errorf("if the best setting's verdict is %v: %s", verdict, text)
+		}
 	}
 }
 
