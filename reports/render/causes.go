@@ -173,7 +173,7 @@ func (c *listedCause) introduce(set *result.Set) SummaryList {
 	if c.missed == nil || (unmet == 1 && c.missed.Verdict == result.Fail) {
 		return nil
 	}
-	return lineIfAny("Missed", c.missed.Expression)
+	return lineIfAny("Objective", c.missed.Expression)
 }
 
 // describeAffectedTopics names the topics in which a cause loses records or stalls writes, or returns "".

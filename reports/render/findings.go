@@ -48,16 +48,6 @@ func (f *finding) summaryLine() SummaryLine {
 	return SummaryLine{Label: f.label, Text: text, Style: f.style}
 }
 
-// firstFinding returns the first finding that matches, or nil.
-func firstFinding(all []finding, matches func(*finding) bool) *finding {
-	for i := range all {
-		if matches(&all[i]) {
-			return &all[i]
-		}
-	}
-	return nil
-}
-
 // collectFindings returns a result's findings, most important first. Those that explain a failed
 // objective come before all others.
 func collectFindings(set *result.Set) []finding {

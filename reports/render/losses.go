@@ -100,7 +100,7 @@ func lossFindings(set *result.Set) (all []finding) {
 			}
 		case metricname.RecordsLostBuffer, metricname.RecordsLostExpired:
 			f.details = describeExtrapolation(set, kind.metric)
-		case metricname.RecordsLostRetention:
+		case metricname.RecordsLostRetention, metricname.RecordsLostSkipped:
 			f.chart = lagChart(mostLaggingGroupLabel(set))
 		}
 		all = append(all, f)

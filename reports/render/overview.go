@@ -141,12 +141,14 @@ func (t *overviewTable) showChangesFrom(previous *overviewTable) {
 	}
 }
 
-// section returns the worst rows of the table, followed by notes. It first omits the topics that lose no records.
+// section returns the worst rows of the table, followed by notes. It first omits the topics that lose no records,
+// unless they are the worst or fail an objective.
 func (t *overviewTable) section(set *result.Set, maxRows int, notes ...string) Section {
 	shown := t.Table
 	shown.Rows = slices.Clone(t.Rows)
 	for i, labels := range slices.Backward(t.labels) {
-		if len(shown.Rows) > maxRows && nameInLabels(labels, "topic") != "" && lostRecords(set, labels) == 0 {
+		isNotable := i == 0 || slices.Contains(t.Rows[i].CellStyles, StyleError) || lostRecords(set, labels) > 0
+		if len(shown.Rows) > maxRows && nameInLabels(labels, "topic") != "" && !isNotable {
 			shown.Rows = slices.Delete(shown.Rows, i, i+1)
 		}
 	}

@@ -40,6 +40,27 @@ func TestTableKeepsTopicThatLosesRecords(t *testing.T) {
 	}
 }
 
+func TestTableKeepsTopicThatFailsAnObjective(t *testing.T) {
+	t.Parallel()
+	values := map[string]float64{"produce.stall": 10}
+	for i := range 10 {
+		values[fmt.Sprintf("records.generated{topic=t%d}", i)] = 100
+		values[fmt.Sprintf("produce.stall{topic=t%d}", i)] = float64(10 - i)
+		if i > 1 {
+			values[fmt.Sprintf("records.lost.expired{topic=t%d}", i)] = 2
+		}
+	}
+	set := zoneLossResult(values)
+	set.Objectives = []result.ObjectiveResult{{
+		Expression: "max(produce.stall{topic=t1}) < 5 s", Metric: "produce.stall{topic=t1}", Verdict: result.Fail,
+	}}
+
+	rows := overviewSections(set, nil)[0].Blocks[0].(*Table).Rows
+	if rows[0].Name != "t0" || rows[1].Name != "t1" {
+		t.Errorf("want the worst topic t0 and the failing t1, got %v", rows)
+	}
+}
+
 func TestEveryCellThatFailsAnObjectiveIsRed(t *testing.T) {
 	t.Parallel()
 	set := zoneLossResult(map[string]float64{

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 // An answer is a verdict, and the finding that it reports.
@@ -118,7 +119,7 @@ func describeEndlessProblem(set *result.Set, failed []result.ObjectiveResult) st
 
 // describeUnsurvivedFault returns an answer if the scenario tests one outage, and writes stall for most of it.
 func describeUnsurvivedFault(set *result.Set, findings []finding) (a answer, found bool) {
-	stall := firstFinding(findings, func(f *finding) bool { return f.isAbout(metricname.ProduceStall) })
+	stall := lists.FindRef(findings, func(f finding) bool { return f.isAbout(metricname.ProduceStall) })
 	if stall == nil || set.UnsurvivedFault() == "" {
 		return a, false
 	}
@@ -134,7 +135,7 @@ func describeUnfailedObjectives(set *result.Set, findings []finding) answer {
 	outage, _ := set.DescribeOnlyOutage()
 	isAskedFor := set.SurvivedFault() != "" || (outage != "" && !isMet) ||
 		(a.finding != nil && a.finding.isAboutWindows)
-	loss := firstFinding(findings, func(f *finding) bool { return f.isAboutLoss && !f.isOnlyRisk })
+	loss := lists.FindRef(findings, func(f finding) bool { return f.isAboutLoss && !f.isOnlyRisk })
 
 	switch {
 	case isMet && set.Years != nil:
@@ -209,10 +210,10 @@ func describeOutcome(set *result.Set, findings []finding) answer {
 		return a
 	}
 
-	first := firstFinding(findings, func(f *finding) bool { return !f.isMinor })
+	first := lists.FindRef(findings, func(f finding) bool { return !f.isMinor })
 	harm := cmp.Or(
-		firstFinding(findings, func(f *finding) bool { return f.isAboutLoss }),
-		firstFinding(findings, func(f *finding) bool { return f.isAbout(metricname.LeaderlessTime) }),
+		lists.FindRef(findings, func(f finding) bool { return f.isAboutLoss }),
+		lists.FindRef(findings, func(f finding) bool { return f.isAbout(metricname.LeaderlessTime) }),
 	)
 	if harm == nil && set.Years == nil && set.FindOmission(result.LostRecordMetricNames...) != nil {
 		harm = &finding{clause: "not all kinds of loss were computed", style: StyleWarning}
