@@ -175,7 +175,6 @@ func summarizeLoadedRuns(runs []LoadedRun) *LoadedSummary {
 				s.Highest.add(r, v, *v.Highest)
 			}
 		}
-
 	}
 	return s
 }
