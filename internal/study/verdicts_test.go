@@ -55,6 +55,18 @@ func wantVerdicts(t *testing.T, set *result.Set, want result.Verdict) {
 	}
 }
 
+func TestSlightOverloadFails(t *testing.T) {
+	t.Parallel()
+	o := study.Options{Skip: withoutCause}
+	wantVerdicts(t, runWith(t, verdictCase("slight-overload"), o), fail)
+	wantVerdicts(t, runWith(t, verdictCase("slight-overload"), o, "consumers.g.processing=99 ms"), pass)
+}
+
+func TestDelaysOfRejectedRecordsDoNotPass(t *testing.T) {
+	t.Parallel()
+	wantVerdicts(t, runWith(t, verdictCase("all-records-rejected"), study.Options{Skip: withoutCause}), inconclusive)
+}
+
 func TestWhatIsOpenAtTheEndDoesNotPass(t *testing.T) {
 	t.Parallel()
 	const stall, lag, crash = "stall-never-ends", "lag-grows-forever", "consumers-never-return"

@@ -145,6 +145,9 @@ var effectOfWarning = map[diag.Kind]effect{
 	diag.SessionGapTooShort:     {metrics: []string{metricname.WindowsWrong}},
 	diag.ValidatorMissedErrors:  {metrics: []string{metricname.RolloutDetectionTime}},
 	diag.PollPauseIgnored:       {metrics: consumerDelays},
+	diag.RecordTooLarge: { // A rejected record has no lag or latency, and ends a stall.
+		metrics: slices.Concat(consumerDelays, []string{metricname.ProduceStall, metricname.ProduceLatency}),
+	},
 	diag.RareCommitsIgnored: {
 		metrics: []string{metricname.RecordsDuplicatedConsumed}, canReachLimit: (*objectiveEvaluator).hasFault,
 	},
@@ -226,7 +229,6 @@ var effectOfWarning = map[diag.Kind]effect{
 	diag.MinISRCapped:             simulated,
 	diag.SocketBuffersTooSmall:    simulated,
 	diag.OffsetsTopicUnavailable:  simulated,
-	diag.RecordTooLarge:           simulated,
 	diag.TransactionTooLong:       simulated,
 	diag.StandbyTooLate:           simulated,
 	diag.GroupCannotStart:         simulated,

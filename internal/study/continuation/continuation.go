@@ -6,7 +6,8 @@
 // traffic, and outlast every scheduled recovery and timeout (extend.go). A problem that still grows between them is
 // endless. A backlog at the end of less than a day is also followed through a whole peak.
 //
-// The package reads only metrics and time series, so the models decide whether anything recovers.
+// The package reads metrics and time series, so the models decide whether anything recovers. Only a backlog that grows
+// too slowly to be told from chance is checked against the group's calculated capacity.
 package continuation
 
 import (

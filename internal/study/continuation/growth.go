@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/study/rerun"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/result/wait"
+	"github.com/kafkasim/kafkasim/models/sizing"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
@@ -186,7 +187,16 @@ func isFallingBehind(in interval, lagTime string, group subject) bool {
 	const deviations = 2
 	noise := deviations * math.Sqrt(backlog/age*in.length().Seconds())
 	isStuck := in.isMostOf(rise(lagTime)) && backlog+noise >= in.before.lastPoints(records, 0)[0]
-	return age > noticeableDelay && (rise(records) > noise || isStuck)
+	if !(age > noticeableDelay) {
+		return false
+	}
+	return rise(records) > noise || isStuck || (rise(records) > 0 && lacksCapacity(in.after.spec, group))
+}
+
+// lacksCapacity reports whether a constant load is above a group's calculated capacity. Chance can hide the growth from
+// a slight overload for days.
+func lacksCapacity(spec *scenario.Spec, group subject) bool {
+	return isSteady(spec) && sizing.FindKnownLoad(spec).Groups[group.index].DailyMean > 1
 }
 
 // mayStillScaleUp reports whether an autoscaled group has not reached its capacity: it is still growing, it has
