@@ -292,7 +292,7 @@ func (s *session) writeResult(set *result.Set, paths formatPaths) error {
 }
 
 func interruptedAfterRuns(spec *scenario.Spec, finished int) error {
-	if finished == spec.Replications {
+	if finished >= spec.Replications { // An objective can add runs.
 		return interruptedErrorf("%s: interrupted after the simulation had finished; the figures are complete, "+
 			"but the year, the worst case, the cause and the fixes may be missing", spec.Name)
 	}

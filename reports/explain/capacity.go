@@ -163,7 +163,10 @@ func (s situation) describeIdleConsumers() string {
 
 // describeUtilization returns the end of a clause about a group that has enough capacity, or "".
 func (s situation) describeUtilization() string {
-	const minBusyShare = 0.5
+	const (
+		minBusyShare   = 0.5
+		minUnevenRatio = 1.1 // of the busiest consumer's load to the mean
+	)
 	if f := s.group.Processing.Failing; f != nil && f.Share > 0 && s.wait.Parts.Of(wait.RetryBackoff) > 0 {
 		return ", and the " + format.Percent(f.Share) + " that fail take that long on each retry"
 	}
@@ -171,7 +174,15 @@ func (s situation) describeUtilization() string {
 	if l == nil {
 		return ""
 	}
-	busy := l.Rate / (float64(l.Consumers) * l.ConsumerRate)
+
+	consumers := format.Count(l.Consumers, "consumer")
+	rate := l.Rate
+	busy := rate / (float64(l.Consumers) * l.ConsumerRate)
+	if b := &l.Busiest; b.Share*float64(l.Consumers) > minUnevenRatio {
+		consumers = "the busiest of " + consumers + ", with " + format.Count(b.Partitions, "partition") + ","
+		rate *= b.Share
+		busy = rate / l.ConsumerRate
+	}
 	return textIf(busy >= minBusyShare, fmt.Sprintf(", which keeps %s %s busy at %s and leaves little room for bursts",
-		format.Count(l.Consumers, "consumer"), format.WholePercent(busy), format.RoundedRate(l.Rate)))
+		consumers, format.WholePercent(busy), format.RoundedRate(rate)))
 }

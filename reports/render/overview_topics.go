@@ -233,7 +233,7 @@ func describeWorstTruncation(set *result.Set) string {
 	if most == 0 {
 		return ""
 	}
-	return "Counting records already read, the worst faults remove " + records + " from " + topic + "."
+	return "The worst faults remove " + records + " records from " + topic + ", including those already read."
 }
 
 // describeUnreadTopics returns a note on the topics without a group, if other topics have one and the table shows a

@@ -34,6 +34,7 @@ func (t *Table) Verdict() render.Verdict {
 		if t.FirstPassing != nil {
 			v.Headline = "No option meets every objective and keeps today's guarantees."
 		}
+		details = append(details, t.describeCommonFailures()...)
 	default:
 		v.Style = render.StyleNormal
 		v.Headline = details[0]
@@ -124,6 +125,21 @@ func (t *Table) describeUnmet() (sentences []string) {
 			"; kafkasim run shows the cause.")
 	}
 	return sentences
+}
+
+// describeCommonFailures returns a sentence on the objectives that every option fails, if there are any.
+func (t *Table) describeCommonFailures() []string {
+	var failed []string
+	for i := range t.Rows[0].results {
+		expression := t.Rows[0].results[i].Expression
+		if !t.anyResult(expression, func(o *result.ObjectiveResult) bool { return o.Verdict != result.Fail }) {
+			failed = append(failed, expression)
+		}
+	}
+	if len(failed) == 0 {
+		return nil
+	}
+	return []string{"Every option fails " + format.List(failed) + "; kafkasim run searches for a fix."}
 }
 
 // A difference is a figure that is clearly better or worse in a row than in the reference row.

@@ -408,8 +408,8 @@ func bufferForOutage(t *target, seconds float64) overrides {
 
 func durabilitySettings() []setting {
 	// Source: ConfigurationControlManager.maybeGenerateElrSafetyRecords.
-	const elrMinimum = "the controller's min.insync.replicas, 1 by default, then replaces the brokers' values, " +
-		"so set it as a cluster-wide default first"
+	const elrMinimum = "min.insync.replicas must first be set as a cluster-wide default, or the controller's value, " +
+		"1 by default, replaces those of the brokers"
 	const elrBenefit = "a replica that has all acknowledged records then leads, even if it has left the ISR"
 
 	leaderLoss := ways{
@@ -458,8 +458,12 @@ func durabilitySettings() []setting {
 			key:  "features.eligible_leader_replicas", ladder: to("true"),
 			with: func(t *target, _ value) overrides { return overrides{t.set("kafka", versionWithELR(t))} },
 			actionFor: func(t *target) string {
-				return "upgrade the brokers of {target} to Kafka " + versionWithELR(t) +
+				action := "upgrade the brokers of {target} to Kafka " + versionWithELR(t) +
 					" with eligible leader replicas"
+				if t.cluster.UsesZooKeeper { // Kafka 4 has no ZooKeeper mode (KIP-833).
+					action += ", after a migration to KRaft"
+				}
+				return action
 			},
 			benefit:  elrBenefit,
 			tradeOff: "it needs an upgrade of the brokers, and " + elrMinimum,
