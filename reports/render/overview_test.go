@@ -56,7 +56,7 @@ func TestWorstCaseDoesNotHideRecordsThatWereRead(t *testing.T) {
 	set := zoneLossResult(map[string]float64{"records.generated{topic=payments}": 1})
 	set.Objectives = []result.ObjectiveResult{{Metric: "loss.worst.acked{faults=1}", Verdict: result.Fail}}
 
-	for truncated, want := range map[float64]string{150: "", 9000: "remove 9,000 from payments"} {
+	for truncated, want := range map[float64]string{150: "", 9000: "remove 9,000 records from payments"} {
 		byTopic := map[string][result.LossMeasureCount]float64{"{topic=payments}": {100, truncated, 100}}
 		set.WorstCases = []result.WorstCase{{Faults: 1, ByTopic: byTopic}}
 
