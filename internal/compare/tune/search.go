@@ -131,7 +131,11 @@ func (s *search) explore(ctx context.Context) {
 
 	const shareBeforeSweep = 0.7 // The rest of the budget refines what the sweep finds.
 	s.evolve(ctx, open, shareBeforeSweep)
-	s.sweep(ctx)
+	for _, k := range open {
+		if k.autoscaler != fixed && s.isContender(k) {
+			s.sweep(ctx, k)
+		}
+	}
 	s.evolve(ctx, open, 1)
 
 	if twin != nil {
@@ -150,16 +154,23 @@ func (s *search) evolve(ctx context.Context, open []*kind, share float64) {
 	}
 }
 
-// sweep bisects each ladder of the best setting for the last value towards fewer pods that passes. The short steps of
-// mutations stall where the cost is flat or rugged over a wide range, as it is below a suitable lag threshold.
-func (s *search) sweep(ctx context.Context) {
+// isContender reports whether a kind has a passing setting that a sweep could make the cheapest.
+func (s *search) isContender(k *kind) bool {
+	const maxGain = 1.3 // a judgement call
+	own := s.choose(s.trialsOf(k))
+	return own != nil && own.hours <= maxGain*s.choose(s.trials).hours
+}
+
+// sweep bisects each ladder of a kind's best setting for the last value towards fewer pods that passes. The short steps
+// of mutations stall where the cost is flat or rugged over a wide range, as it is below a suitable lag threshold.
+func (s *search) sweep(ctx context.Context, k *kind) {
 	for _, i := range []int{window, target, maximum, minimum} {
-		best := s.screen(ctx, s.trials, 2)
-		if best == nil || best.kind.autoscaler == fixed {
+		best := s.screen(ctx, s.trialsOf(k), 2)
+		if best == nil {
 			return
 		}
 
-		ladder := best.kind.ladders[i]
+		ladder := k.ladders[i]
 		at, _ := slices.BinarySearch(ladder, best.values[i])
 		direction, rungs := -1, at
 		if i == target {

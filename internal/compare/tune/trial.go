@@ -55,7 +55,9 @@ func (t *trial) runCount() int { return len(t.usual) + len(t.heavy) }
 // usage returns the share of its limit that the tightest objective may reach. From three runs at the usual traffic on, it
 // includes their spread.
 func (t *trial) usage() float64 {
-	const minRuns, deviations = 3, 3 // A normal figure exceeds three deviations in 1 of 740 runs.
+	// The peak of a run has about a Gumbel distribution (Gumbel, "Statistics of Extremes", 1958), which exceeds its mean
+	// by six deviations in 1 of 3,900 runs. Ten seeds of 20 runs then pass in 95 % of the cases.
+	const minRuns, deviations = 3, 6
 	highest := slices.Max(slices.Concat(t.usual, t.heavy))
 	if len(t.usual) < minRuns || math.IsInf(highest, 1) {
 		return highest
