@@ -96,9 +96,5 @@ var knownGaps = map[string][]knownGap{
 			3, "all verdicts are definite", "max(lag.time) < 20 s",
 			"The queue of a busy consumer takes minutes to build up.",
 		},
-		{
-			5, "all verdicts are definite", "max(lag.time) < 2 min",
-			"A fault ends after the run.",
-		},
 	},
 }
