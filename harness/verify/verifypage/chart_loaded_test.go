@@ -13,20 +13,20 @@ import (
 
 func TestReadmePlotPoolsTheStoredLoadedSeries(t *testing.T) {
 	t.Parallel()
-	dirs, err := filepath.Glob("../../../reports/studies/accuracy/*-loaded*")
-	if err != nil || len(dirs) == 0 {
+	paths, err := filepath.Glob("../../../reports/studies/accuracy/*/loaded-runs.json")
+	if err != nil || len(paths) == 0 {
 		t.Fatalf("no series is stored (%v)", err)
 	}
 
 	var pooled verify.Series
-	for _, dir := range dirs {
-		text, err := os.ReadFile(filepath.Join(dir, "loaded-runs.json"))
+	for _, path := range paths {
+		text, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
 		}
 		var runs []verify.LoadedRun
 		if err := json.Unmarshal(text, &runs); err != nil {
-			t.Fatalf("%s: %v", dir, err)
+			t.Fatalf("%s: %v", path, err)
 		}
 		pooled.Loaded = append(pooled.Loaded, runs...)
 	}

@@ -1,0 +1,22 @@
+scenario: loaded-8225-11
+seed: 8225
+duration: 190 s
+warmup: 15 s
+runs: 6
+drain: 2 min
+cluster: {brokers: 3, controllers: 1, hardware: container, features: {eligible_leader_replicas: true}, config: {min.insync.replicas: 2, offsets.topic.num.partitions: 3}}
+topics:
+  - {name: clicks, partitions: 12, replication_factor: 3}
+  - {name: payments, partitions: 6, replication_factor: 3}
+producers:
+  - {name: web, topic: clicks, instances: 2, rate: 12000/s, record_size: 100 B, client: franz-go, keys: {count: 100000}, config: {acks: all, linger.ms: 20}}
+  - {name: checkout, topic: payments, rate: 1000/s, record_size: 200 B, client: java, keys: {count: 10000}, config: {acks: all, linger.ms: 20}}
+consumers:
+  - {group: sessions, topics: [clicks], client: java, members: 2, protocol: cooperative, startup: 10 s, processing: 0.133 ms}
+  - {group: ledger, topics: [payments], client: franz-go, members: 1, protocol: cooperative, startup: 10 s, processing: 0.75 ms}
+faults:
+  - {at: 25 s, kind: network_delay, target: broker 2, delay: 50 ms, duration: 120 s}
+objectives:
+  - max(lag.time) < 1 min
+  - max(produce.stall) < 30 s
+  - records.lost.acked == 0

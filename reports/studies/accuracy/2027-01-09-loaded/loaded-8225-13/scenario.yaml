@@ -1,0 +1,22 @@
+scenario: loaded-8225-13
+seed: 8225
+duration: 250 s
+warmup: 15 s
+runs: 6
+drain: 2 min
+cluster: {brokers: 3, controllers: 1, hardware: container, features: {eligible_leader_replicas: true}, config: {min.insync.replicas: 2, offsets.topic.num.partitions: 3}}
+topics:
+  - {name: clicks, partitions: 12, replication_factor: 3}
+  - {name: payments, partitions: 6, replication_factor: 3}
+producers:
+  - {name: web, topic: clicks, instances: 2, rate: 19000/s, record_size: 100 B, client: java, keys: {count: 100000}, config: {acks: all, linger.ms: 50}}
+  - {name: checkout, topic: payments, rate: 1000/s, record_size: 200 B, client: franz-go, keys: {count: 10000}, config: {acks: all, linger.ms: 20}}
+consumers:
+  - {group: sessions, topics: [clicks], client: java, members: 2, startup: 10 s, processing: 0.0842 ms}
+  - {group: ledger, topics: [payments], client: java, members: 1, startup: 10 s, processing: 0.6 ms}
+faults:
+  - {at: 25 s, kind: rolling_restart, target: members of sessions, duration: 5 s, pause: 75 s}
+objectives:
+  - max(lag.time) < 1 min
+  - max(produce.stall) < 30 s
+  - records.lost.acked == 0
