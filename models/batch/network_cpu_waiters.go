@@ -29,7 +29,12 @@ type waiterQueue struct {
 	entries []cpuWaiter // the last one is never removed
 	count   int         // of the entries that are not removed
 	lanes   []laneEnds  // those that have a waiter
+	// countByBlock divides count among the blocks of waiterBlockSize entries, so that laneAt can skip them.
+	countByBlock []int
 }
+
+// waiterBlockSize is about the square root of a long queue, which minimizes the steps of laneAt.
+const waiterBlockSize = 512
 
 // laneEnds holds the indexes of a lane's oldest and newest entry.
 type laneEnds struct {
@@ -41,6 +46,11 @@ func (q *waiterQueue) push(w cpuWaiter) {
 	at := len(q.entries)
 	q.entries = append(q.entries, w)
 	q.count++
+	if at/waiterBlockSize == len(q.countByBlock) {
+		q.countByBlock = append(q.countByBlock, 0)
+	}
+	q.countByBlock[at/waiterBlockSize]++
+
 	if i := q.laneIndex(w.lane); i >= 0 {
 		q.entries[q.lanes[i].newest].nextInLane = at
 		q.lanes[i].newest = at
@@ -57,7 +67,12 @@ func (q *waiterQueue) newestLane() waiterLane { return q.entries[len(q.entries)-
 
 // laneAt returns the lane of the waiter that has the given number of older ones.
 func (q *waiterQueue) laneAt(older int) waiterLane {
-	for i := 0; ; i++ {
+	block := 0
+	for ; older >= q.countByBlock[block]; block++ {
+		older -= q.countByBlock[block]
+	}
+
+	for i := block * waiterBlockSize; ; i++ {
 		if q.entries[i].isRemoved {
 			continue
 		}
@@ -75,6 +90,7 @@ func (q *waiterQueue) pop(lane waiterLane) cpuWaiter {
 	w := q.entries[ends.oldest]
 	q.entries[ends.oldest].isRemoved = true
 	q.count--
+	q.countByBlock[ends.oldest/waiterBlockSize]--
 	if ends.oldest == ends.newest {
 		q.lanes = slices.Delete(q.lanes, i, i+1)
 	} else {
@@ -101,7 +117,7 @@ func (q *waiterQueue) forEachMessage(visit func(msgID)) {
 // compact drops the removed entries.
 func (q *waiterQueue) compact() {
 	entries := q.entries
-	*q = waiterQueue{entries: entries[:0], lanes: q.lanes[:0]}
+	*q = waiterQueue{entries: entries[:0], lanes: q.lanes[:0], countByBlock: q.countByBlock[:0]}
 	for _, w := range entries {
 		if !w.isRemoved {
 			q.push(w)

@@ -12,8 +12,11 @@ func TestWaiterQueueBehavesLikeAList(t *testing.T) {
 	random := rng.New(1, "test", "waiters")
 	var queue waiterQueue
 	var list []cpuWaiter
-	for step := range 20_000 {
+	for step := range 40_000 {
 		isGrowing := step/500%2 == 0
+		if step >= 20_000 { // The queue then spans several blocks.
+			isGrowing = step < 30_000
+		}
 		if len(list) == 0 || random.Bernoulli(0.7) == isGrowing {
 			w := cpuWaiter{message: msgID(step), lane: waiterLane{from: nodeID(random.IntN(4))}}
 			queue.push(w)
