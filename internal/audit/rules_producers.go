@@ -3,9 +3,11 @@ package audit
 import (
 	"fmt"
 	"math"
+	"sort"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
+	"github.com/kafkasim/kafkasim/models/kafka/controller"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -73,10 +75,8 @@ func (c client) checkAcks(p *scenario.Producer, e *experiment) {
 }
 
 // checkRetryTime finds a producer that uses up its retries on a crashed leader before another is elected.
-// The controller notices the end of a broker's session up to an eighth of its length late.
 func (c client) checkRetryTime(p *scenario.Producer, base trial) {
-	session := c.in.cluster.Config.SessionTimeout
-	retries, _ := retriesLasting(p, session+session/8)
+	retries := retriesLasting(p, controller.LatestFencing(c.in.cluster.Config.SessionTimeout))
 	if clientrules.ProducerOf(p.Client).ConnectUsesRetry && p.Config.Retries < retries {
 		c.addRetriesFinding(p, "before a crashed leader is replaced", leaderCrash(), base)
 	} else if p.Client == scenario.Librdkafka && p.Config.Retries < retries && c.origin("retries") != "" {
@@ -92,9 +92,10 @@ func (c client) addRetriesFinding(p *scenario.Producer, when string, failure inc
 	advised := int64(math.MaxInt32)
 	fix := "Set %s, and limit the wait with " + p.Vocabulary().Name(deliveryTimeoutSetting) + "."
 	if c.Library.HasOwnNames() && !c.IsModelled(deliveryTimeoutSetting) { // Only the count ends the retries.
-		var total time.Duration
-		advised, total = retriesLasting(p, max(advisedRetryTime, 2*c.in.cluster.Config.SessionTimeout))
-		fix = "Set %s, which retries for at least " + format.RoundedSeconds(total.Seconds()) + "."
+		advised = retriesLasting(p, max(advisedRetryTime, 2*c.in.cluster.Config.SessionTimeout))
+		fix = "Set %s, which retries for at least " + format.RoundedSeconds(
+			clientrules.BackoffSeconds(p, advised),
+		) + "."
 	}
 	if c.IsInOtherVersionsOnly(deliveryTimeoutSetting) {
 		fix = "Set %s. This version still drops a batch after " + c.OwnName("request.timeout.ms") +
@@ -125,23 +126,11 @@ func (c client) addRetriesFinding(p *scenario.Producer, when string, failure inc
 	}, "retries")
 }
 
-// retriesLasting returns the smallest number of retries whose mean backoffs add up to a duration, and their sum.
-func retriesLasting(p *scenario.Producer, d time.Duration) (retries int64, total time.Duration) {
-	policy := clientrules.ProducerOf(p.Client).Backoff
-	initial := max(p.Config.RetryBackoff, time.Millisecond)
-	for total < d {
-		retries++
-		factor := 1.0
-		switch policy {
-		case clientrules.QuadraticBackoff:
-			factor = float64(retries * retries)
-		case clientrules.CompoundingBackoff:
-			factor = math.Ldexp(1, int(retries-1))
-		case clientrules.ConstantBackoff:
-		}
-		total += time.Duration(min(float64(initial)*factor, float64(max(initial, p.Config.RetryBackoffMax))))
-	}
-	return retries, total
+// retriesLasting returns the smallest number of retries whose mean backoffs add up to a duration.
+func retriesLasting(p *scenario.Producer, d time.Duration) int64 {
+	least := (d - time.Nanosecond).Seconds() // The sum of the backoffs is rounded.
+	isEnough := func(retries int) bool { return clientrules.BackoffSeconds(p, int64(retries)) >= least }
+	return int64(sort.Search(math.MaxInt32, isEnough))
 }
 
 // checkIdempotence finds a producer that is not idempotent, if that is the default of its library.

@@ -70,6 +70,7 @@ func changeFromBaseline(to *scenarioNode) *ScenarioChange {
 			// Compare only the file names, because the directory depends on where `kafkasim check` runs.
 			c.Notes = append(c.Notes, "file renamed: compared with "+origin)
 		}
+		c.Notes = append(c.Notes, l.guaranteeDiff.DescribeEarlierFailures(l.baseline.spec, to.spec)...)
 		c.addRenameNotes(l)
 		c.addOffsetResetNotes(l)
 	}

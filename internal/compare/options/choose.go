@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"strconv"
 
 	"github.com/kafkasim/kafkasim/internal/check/gate"
 	"github.com/kafkasim/kafkasim/models/bounds/guarantee"
@@ -153,7 +154,7 @@ func describeDoubt(o *result.ObjectiveResult) string {
 	case isProbablyMissed(o):
 		return "probably fails " + o.Expression
 	case o.Needs > 0:
-		return "needs " + format.Count(o.Needs, "run") + " to confirm " + o.Expression
+		return "may meet " + o.Expression + ", but that takes --runs " + strconv.Itoa(o.Needs) + " to confirm"
 	}
 	return "is inconclusive on " + o.Expression + render.PrefixIfAny(": ", o.Words)
 }
@@ -166,7 +167,7 @@ func isProbablyMissed(o *result.ObjectiveResult) bool {
 //
 // acks=all and a higher min.insync.replicas always tolerate fewer failed brokers. Such a trade of availability for
 // durability may be chosen if nothing else qualifies, provided that writes still survive one failed broker or zone. So
-// may a producer that no longer retries or blocks, which avoids stalls at the price of failed sends.
+// may a producer that gives up sooner, which avoids stalls at the price of failed sends.
 func (r *Row) findWeakerGuarantees(today *scenario.Spec) {
 	if today == nil || r.Spec == nil || r.Spec == today {
 		return
@@ -179,7 +180,7 @@ func (r *Row) findWeakerGuarantees(today *scenario.Spec) {
 		weaker = append(weaker, review.Weaker...)
 		stronger = append(stronger, review.Stronger...)
 		unsafeTopics = append(unsafeTopics, review.UnsafeTopics...)
-		earlierFailures = append(earlierFailures, describeEarlierFailures(today, run.Spec, review.Producers)...)
+		earlierFailures = append(earlierFailures, review.DescribeEarlierFailures(today, run.Spec)...)
 		r.overloads = append(r.overloads, review.Overloads...)
 	}
 
@@ -200,19 +201,4 @@ func (r *Row) findWeakerGuarantees(today *scenario.Spec) {
 	isAcceptable := len(unsafeTopics) == 0 && !slices.ContainsFunc(weaker, isUnacceptable)
 	r.isTrade = len(r.Weakens) > 0 && (isSafer || len(weaker) == 0) && isAcceptable
 	r.changesLossRisk = isSafer || slices.ContainsFunc(weaker, guarantee.IsAboutLoss)
-}
-
-// describeEarlierFailures returns a text for each producer that no longer retries or waits. The runs show that only if
-// they have a suitable fault.
-func describeEarlierFailures(before, after *scenario.Spec, producers []guarantee.Pair) (texts []string) {
-	for _, pair := range producers {
-		was, is := &before.Producers[pair.OldIndex], &after.Producers[pair.NewIndex]
-		if was.Config.Retries > 0 && is.Config.Retries == 0 {
-			texts = append(texts, is.Name+": sends fail at every change of leader, because they are no longer retried")
-		}
-		if was.Config.MaxBlock > 0 && is.Config.MaxBlock == 0 {
-			texts = append(texts, is.Name+": sends fail as soon as the buffer is full, because they no longer block")
-		}
-	}
-	return texts
 }

@@ -109,8 +109,7 @@ const PropagationTime = 2 * maxProtocolStepTime
 // Source: kafka.md A.3, A.5, A.8 (ReplicaManager.startup, "isr-expiration";
 // Partition.getOutOfSyncReplicas).
 func MaxFollowerLag(c *scenario.BrokerConfig) time.Duration {
-	return c.ReplicaLagTimeMax*3/2 + c.SessionTimeout + controller.StaleBrokerCheckPeriod(c.SessionTimeout) +
-		c.HeartbeatInterval
+	return c.ReplicaLagTimeMax*3/2 + controller.LatestFencing(c.SessionTimeout) + c.HeartbeatInterval
 }
 
 // A RecordReplicaHistory describes what happened to the replicas of one record during a run.

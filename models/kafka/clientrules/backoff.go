@@ -1,6 +1,10 @@
 package clientrules
 
-import "time"
+import (
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
 
 // compoundingJitter is the largest relative deviation of a CompoundingBackoff (factor in KafkaJS's retry/defaults.js).
 const compoundingJitter = 0.2
@@ -34,4 +38,14 @@ func (p BackoffPolicy) Total(retries int64, initial, limit time.Duration) (secon
 		previous = wait
 	}
 	return seconds
+}
+
+// BackoffSeconds returns the mean time that a producer waits in total before a number of retries.
+func BackoffSeconds(p *scenario.Producer, retries int64) float64 {
+	initial := max(p.Config.RetryBackoff, time.Millisecond)
+	policy := CompoundingBackoff // the mean of producer.ExponentialBackoff
+	if rules := ProducerOf(p.Client); rules.Steps == CommonSteps {
+		policy = rules.Backoff
+	}
+	return policy.Total(retries, initial, max(initial, p.Config.RetryBackoffMax))
 }

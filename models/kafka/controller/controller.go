@@ -31,6 +31,11 @@ func StaleBrokerCheckPeriod(session time.Duration) time.Duration {
 	return max(time.Millisecond, session/8)
 }
 
+// LatestFencing returns the longest time from a broker's last heartbeat until the active controller fences it.
+func LatestFencing(session time.Duration) time.Duration {
+	return session + StaleBrokerCheckPeriod(session)
+}
+
 // Config holds the startup settings of a controller.
 type Config struct {
 	SessionTimeout time.Duration // broker.session.timeout.ms; must be positive
