@@ -24,6 +24,7 @@ type KnownLoad struct {
 // A GroupLoad is the load of a group's busiest consumer while the group has its largest size and nothing fails.
 type GroupLoad struct {
 	Limit     Limit         // the group's lowest limit; the zero value if it is not known
+	PeakRate  float64       // records per second of the whole group; it is set only with Limit
 	DailyMean float64       // the share of that limit that the busiest day needs on average
 	PeakLag   time.Duration // what the load above the limit adds up to; it is not set if DailyMean exceeds 1
 }
@@ -161,7 +162,7 @@ func hasGuessedThroughput(spec *scenario.Spec, group int) bool {
 		slices.ContainsFunc(spec.Guesses, func(guess scenario.Guess) bool { return slices.Contains(paths, guess.Path) })
 }
 
-// spreadOverDay sets DailyMean and PeakLag. The load of the busiest consumer follows the sum of the group's inflows,
+// spreadOverDay sets the fields after Limit. The load of the busiest consumer follows the sum of the group's inflows,
 // and reaches Limit.Used when all are at their peak.
 func (l *GroupLoad) spreadOverDay(spec *scenario.Spec, g *scenario.Group) {
 	inflows := lists.FlatMap(g.Topics, spec.TopicInflows)
@@ -180,6 +181,7 @@ func (l *GroupLoad) spreadOverDay(spec *scenario.Spec, g *scenario.Group) {
 		return
 	}
 
+	l.PeakRate = peak
 	secondsPerRecord := l.Limit.Used / peak
 	l.DailyMean = mean * secondsPerRecord
 	if l.Limit.Used > 1 && l.DailyMean <= 1 {

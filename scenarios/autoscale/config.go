@@ -1,6 +1,12 @@
 package autoscale
 
-import "time"
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/sim/lists"
+)
 
 // A Config is the configuration of an autoscaler in a scenario.
 type Config struct {
@@ -51,6 +57,26 @@ func (c *Config) Metrics() []string {
 		names = append(names, f.Metric)
 	}
 	return names
+}
+
+// MostPodsAtLag returns a size beyond which the autoscaler does not grow a group while its lag is at most some records.
+// An HPA requests the lag divided by its target, rounded up (GetExternalPerPodMetricReplicas in replica_calculator.go).
+func (c *Config) MostPodsAtLag(records float64) int {
+	kind, _ := FindKind(c.Kind)
+	_, hasFallback := c.Parameters["fallback_replicas"]
+	if !kind.UsesHPA || (c.Metric != "lag" && c.Metric != metricTotalLag) || len(c.Also) > 0 || hasFallback {
+		return c.Max
+	}
+
+	target := c.Target
+	if c.Kind == "keda" {
+		target = slices.Min(lists.Map(c.EffectiveTriggers(), func(t Trigger) float64 { return t.LagThreshold }))
+	}
+	pods := max(1, math.Ceil(records/target))
+	if pods > 1 && (c.Words["metric_type"] == "value" || c.Flags["ensure_even_distribution_of_partitions"]) {
+		return c.Max // Both can request more.
+	}
+	return max(c.Min, int(min(pods, float64(c.Max))))
 }
 
 // A ScheduleStep sets the size of a group from a given time of day onward.

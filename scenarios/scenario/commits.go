@@ -22,6 +22,23 @@ func (g *Group) CommitTiming() CommitMode {
 	return CommitAfterEachPoll
 }
 
+// minCommitInterval is the lower bound on the commit interval. Committing more often does not
+// reduce duplicates below the size of one poll.
+const minCommitInterval = 100 * time.Millisecond
+
+// CommitInterval returns the time between two commits of a member, or between two checkpoints for a stateful group.
+func (g *Group) CommitInterval() time.Duration {
+	switch {
+	case g.State != nil:
+		return g.State.Checkpoint
+	case g.Delivery == ExactlyOnce:
+		return g.Writer.CommitEvery
+	case g.CommitTiming() != CommitAfterProcessing: // The member commits every poll.
+		return minCommitInterval
+	}
+	return max(g.Config.AutoCommitInterval, minCommitInterval)
+}
+
 // FlushesTasks reports whether the group is a Kafka Streams application with state stores. Each of its periodic commits
 // blocks the stream thread until the tasks' changelog records and then the offsets are acknowledged (kafka.md C.5).
 func (g *Group) FlushesTasks() bool {

@@ -81,7 +81,9 @@ func measureLoad(spec, named *scenario.Spec) []measure {
 	all := []measure{measureDisks(spec, load)}
 	for i := range load.Groups {
 		all = append(all, measureGroup(named, i, &load.Groups[i])...)
+		all = append(all, measurePolls(&named.Groups[i], &load.Groups[i]))
 	}
+	all = append(all, measureAutoscalers(spec, named, load)...)
 	for i := range spec.Producers {
 		all = append(all, measureRecords(spec, named, i)...)
 	}
@@ -136,6 +138,66 @@ func measureGroup(spec *scenario.Spec, index int, load *sizing.GroupLoad) []meas
 	}
 	peak.isExceeded = peak.value > objective.Value
 	return []measure{daily, peak}
+}
+
+// measurePolls returns the time of a Java consumer's poll as a share of max.poll.interval.ms, for the backlog that builds
+// up until a crashed member is noticed. Above that limit, the consumer leaves the group, and the next one gets the same
+// records (kafka.md C.1).
+func measurePolls(g *scenario.Group, load *sizing.GroupLoad) measure {
+	m := measure{name: "the polls of group " + g.Name}
+	if g.Client != scenario.Java || g.IsShareGroup() {
+		return m
+	}
+
+	fullPoll := g.Processing.Time.Seconds() * float64(g.Config.MaxPollRecords) / float64(max(1, g.Processing.Threads))
+	seconds := min(fullPoll, g.Config.SessionTimeout.Seconds()*min(1, load.Limit.Used))
+	m.value = seconds / g.Config.MaxPollInterval.Seconds()
+	m.isExceeded = m.value > 1
+	m.message = fmt.Sprintf("group %s keeps rebalancing after a consumer crash: a poll then takes %s, which is %s of "+
+		"max.poll.interval.ms", g.Name, format.RoundedSeconds(seconds), format.WholePercent(m.value))
+	return m
+}
+
+// measureAutoscalers returns the peak load of each group whose autoscaler reaches its maximum only after the lag has
+// missed its objective. The load is that of the largest size before then.
+func measureAutoscalers(spec, named *scenario.Spec, load *sizing.KnownLoad) (all []measure) {
+	capped := *spec
+	capped.Groups = slices.Clone(spec.Groups)
+	objectives := map[int]scenario.Objective{}
+	for i := range capped.Groups {
+		g := &capped.Groups[i]
+		objective, isLimited := findLagObjective(named, named.Groups[i].Name)
+		if g.Autoscaler == nil || !isLimited {
+			continue
+		}
+
+		// An autoscaler counts a record until it is committed. That follows the last record of its poll, which may
+		// arrive one limit later, and wait for another.
+		seconds := float64(2*objective.Value) + g.CommitInterval().Seconds()
+		if most := g.Autoscaler.MostPodsAtLag(load.Groups[i].PeakRate * seconds); most < g.Autoscaler.Max {
+			g.Autoscaler = new(*g.Autoscaler)
+			g.Autoscaler.Max = most
+			objectives[i] = objective
+		}
+	}
+	if len(objectives) == 0 {
+		return nil
+	}
+
+	for i, l := range sizing.FindKnownLoad(&capped).Groups {
+		if objective, isCapped := objectives[i]; isCapped && l.Limit.Used > load.Groups[i].Limit.Used {
+			name := "group " + named.Groups[i].Name
+			all = append(all, measure{
+				name:       "the autoscaler of " + name,
+				value:      l.Limit.Used,
+				isExceeded: l.DailyMean > 1 || l.PeakLag.Seconds() > objective.Value,
+				message: fmt.Sprintf("the lag target of %s is too high: until it misses %s, the group has at most "+
+					"%s, and its peak needs %s of that capacity", name, objective.Expression,
+					format.Count(capped.Groups[i].MaxPods(), "pod"), format.WholePercent(l.Limit.Used)),
+			})
+		}
+	}
+	return all
 }
 
 // measureRecords returns the size of a producer's mean record as a share of the limit of each of its topics. It returns

@@ -37,6 +37,12 @@ func TestCalculatedFindings(t *testing.T) {
 	offsetsReplicas := func(count string) []string {
 		return []string{"racks: 3,", "racks: 3, config: {offsets.topic.replication.factor: " + count + "},"}
 	}
+	scaled := func(threshold string) []string {
+		return []string{"members: 4", "autoscaler: {kind: keda, min: 1, max: 6, lag_threshold: " + threshold + "}"}
+	}
+	pollLimit := func(millis string) []string {
+		return []string{"members: 4", "members: 4\n    config: {max.poll.interval.ms: " + millis + "}"}
+	}
 	const threeGroups = "  - {group: more-*, count: 3, topics: [orders], members: 4, processing: 1 ms}\n"
 	// 120 MB/s at the peak.
 	busy := []string{
@@ -80,6 +86,20 @@ func TestCalculatedFindings(t *testing.T) {
 		{"a guessed share", []string{"# rate", "# guess: x [share]"}, []string{"members: 4", "members: 1"}, SeverityInfo},
 		{"a renamed slow group", []string{"members: 4", "members: 1"}, []string{"billing", "invoices"}, SeverityInfo},
 		{"a slow group that improves", []string{"1 ms", "3 ms"}, []string{"3 ms", "1.6 ms"}, SeverityInfo},
+
+		{"a short poll interval", nil, pollLimit("1000"), SeverityInfo},
+		{"a poll interval below a full poll", nil, pollLimit("400"), SeverityFailure},
+
+		{"a higher lag target", scaled("100"), []string{"100}", "10000}"}, SeverityInfo},
+		{"a lag target beyond the objective", scaled("100"), []string{"100}", "20000000}"}, SeverityFailure},
+		{
+			"a lag target that rare checkpoints reach",
+			append(scaled("100"), "topics: [orders]", "topics: [orders]\n    state: {size: 1 MB, checkpoint: 30 min}"),
+			[]string{"100}", "1500000}"},
+			SeverityInfo,
+		},
+		{"a lag target that was too high", scaled("20000000"), []string{"20000000", "30000000"}, SeverityInfo},
+		{"a high lag target above enough pods", scaled("100"), []string{"1, max", "4, max", "100}", "20000000}"}, SeverityInfo},
 
 		{"more brokers", busy, []string{"brokers: 10", "brokers: 12"}, SeverityInfo},
 		{"too few brokers", busy, []string{"brokers: 10", "brokers: 3"}, SeverityFailure},

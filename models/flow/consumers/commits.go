@@ -3,7 +3,6 @@ package consumers
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
@@ -107,7 +106,7 @@ func (c *commitTracker) uncommittedRecords(g *group, stream int, at sim.Time) fl
 	if c.membersByCommitPhase == nil || c.needsRebuild {
 		c.rebuild(g)
 	}
-	interval := g.commitInterval()
+	interval := g.spec.CommitInterval()
 	since := at % sim.Time(interval)
 	if since != c.lastQueryPhase { // Find the next member to commit, unless the offset into the interval is unchanged.
 		c.lastQueryPhase = since
@@ -191,31 +190,11 @@ func (g *group) appendCommittedLagByPartition(lags []float64, at sim.Time) []flo
 	return lags
 }
 
-// minCommitInterval is the lower bound on the commit interval. Committing more often does not
-// reduce duplicates below the size of one poll.
-const minCommitInterval = 100 * time.Millisecond
-
-// commitInterval returns the time between two commits of a member, or between two checkpoints for a
-// stateful group.
-func (g *group) commitInterval() time.Duration {
-	if g.spec.State != nil {
-		return g.spec.State.Checkpoint
-	}
-	if g.spec.Delivery == scenario.ExactlyOnce {
-		return g.spec.Writer.CommitEvery
-	}
-	// The member commits every poll, so auto.commit.interval.ms does not apply.
-	if g.commitTiming != scenario.CommitAfterProcessing {
-		return minCommitInterval
-	}
-	return max(g.spec.Config.AutoCommitInterval, minCommitInterval)
-}
-
 // lastCommitTime returns the time of the member's latest periodic commit, assuming that the member
 // keeps up.
 func (m *member) lastCommitTime(g *group, at sim.Time) sim.Time {
 	at = g.commitTracker.lastSuccessBy(at)
-	interval := g.commitInterval()
+	interval := g.spec.CommitInterval()
 	elapsed := at.Sub(m.commitPhase) % interval
 	if elapsed < 0 {
 		elapsed += interval

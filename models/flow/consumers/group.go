@@ -246,7 +246,7 @@ func newGroup(run *setup.Run, index int) *group {
 	for i := range g.members {
 		g.members[i] = member{
 			recordFractionByStream: weights[i*len(g.streams):][:len(g.streams)], slowdownFactor: 1,
-			commitPhase: sim.Time(g.random.UniformDuration(0, g.commitInterval())),
+			commitPhase: sim.Time(g.random.UniformDuration(0, g.spec.CommitInterval())),
 		}
 	}
 	g.metrics.initialize(run, index)
@@ -379,7 +379,7 @@ func (g *group) markLagging(i int32) {
 	g.identical.isStale = true
 	g.laggingMembers = append(g.laggingMembers, i)
 	last := m.lastCommitTime(g, g.now)
-	m.nextCommitAt = last.Add(g.commitInterval())
+	m.nextCommitAt = last.Add(g.spec.CommitInterval())
 	m.uncommittedRecords = g.arrivalsBetween(m, last, g.now)
 }
 

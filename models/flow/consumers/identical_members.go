@@ -129,7 +129,7 @@ func (g *group) copyProgress(i int32, t *identicalMembers) {
 	due := m.nextCommitAt
 	for m.nextCommitAt <= ended {
 		due = m.nextCommitAt
-		m.nextCommitAt = m.nextCommitAt.Add(g.commitInterval())
+		m.nextCommitAt = m.nextCommitAt.Add(g.spec.CommitInterval())
 	}
 	// Count the whole polls completed since the commit was due as uncommitted. The commit itself
 	// includes the poll that was in progress at that time.

@@ -281,7 +281,7 @@ func (g *group) finishPoll(member int32) {
 // commit makes a lagging member's periodic commits up to the given time, and returns when the last
 // one was due.
 func (g *group) commit(m *member, until sim.Time) (due sim.Time) {
-	interval := g.commitInterval()
+	interval := g.spec.CommitInterval()
 	due = m.nextCommitAt.Add(until.Sub(m.nextCommitAt).Truncate(interval))
 	m.uncommittedRecords = 0
 	m.nextCommitAt = due.Add(interval)

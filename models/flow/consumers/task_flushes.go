@@ -50,7 +50,7 @@ func (st *Stage) scheduleTaskFlushes(g *group) {
 }
 
 func (f *taskFlushes) interval() time.Duration {
-	return max(f.group.commitInterval(), time.Millisecond)
+	return max(f.group.spec.CommitInterval(), time.Millisecond)
 }
 
 // commit blocks each member for the time of its commit, and schedules the next commit that may be long.
