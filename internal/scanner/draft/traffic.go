@@ -51,7 +51,7 @@ func (b *builder) chooseTraffic() traffic {
 	source := "an equal share per topic of the given " + format.DecimalRate(rate) + scenario.ShareTag
 	if isAssumed {
 		rate = b.assumedRate()
-		origin = "an assumption; set it with --rate"
+		origin = "a guess until you enter your rates or pass --rate"
 		source = "no traffic file was read"
 	}
 	peakToTrough := peakToTroughOf(&x.total)

@@ -197,7 +197,7 @@ func (f *File) doubtUnstatedValues(before Earlier, now *scenario.Spec) (all []Do
 
 	const maxPaths = 6
 	if len(lost) > 0 {
-		message := "no longer known: " + format.CommaList(lost, maxPaths, maxPaths-1) +
+		message := "the repository no longer states " + format.CommaList(lost, maxPaths, maxPaths-1) +
 			". Look for a deleted or misnamed resource, or confirm the change with --update-baseline"
 		all = append(all, Doubt{Message: message, Effect: WithholdsPass})
 	}

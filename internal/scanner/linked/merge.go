@@ -113,6 +113,9 @@ func (m *merger) merge(path string, own, found entry, imported *node) entry {
 
 	switch {
 	case theirs == nil, isGuess && source == "":
+		if strings.HasPrefix(path, "cluster.") { // A number of racks is void once the manifest drops rack awareness.
+			m.addBasis(path, own.Value, map[bool]string{true: "an unknown value", false: "no such setting"}[isGuess])
+		}
 	case isGuess, isOverride:
 		m.addBasis(path, own.Value, formatFlow(theirs))
 	case m.isMarked(own.Position, scenario.GuessComment), formatUnquoted(own.Value) == formatUnquoted(theirs):
