@@ -24,27 +24,28 @@ const (
 	failsWithMoreTraffic = "does not pass with 10 % more traffic"
 	failsWithOtherSeeds  = "may not pass with other seeds"
 	isUnconfirmed        = "is too close to the limit to be confirmed"
-	isUnchecked          = "was not checked in detail, because it costs about as much as the best, or more"
+	isUnchecked          = "was not checked in detail, because the search preferred another setting"
 )
 
 // confirm reports whether a trial passes with more traffic, with fresh seeds, and in the whole scenario.
 func (s *search) confirm(ctx context.Context, t *trial) bool {
 	const shareOfCheck = 1.0 / (freshSeeds + 2)
 	skip := study.FurtherAnalyses()
-	heavy := s.judge(progress.Merge(ctx, shareOfCheck), s.withMoreTraffic(t), skip)
+	heavy := s.judge(progress.Merge(ctx, shareOfCheck), s.checks, s.withMoreTraffic(t), skip)
 	if heavy == nil {
 		return false
 	}
-	t.heavy = s.usagesIn(heavy)
+	t.heavy = usagesIn(heavy, s.limits)
 	if s.rejects(t, heavy.Objectives, failsWithMoreTraffic) {
 		return false
 	}
 
 	skip[study.Windows] = hasExpensiveWindows(heavy)
 	t.usual = t.usual[:1] // The others are among the runs of the first fresh seed.
+	t.peaks = t.peaks[:1]
 	for seed := range uint64(freshSeeds) {
 		reseeded := s.withFreshSeed(t, seed)
-		fresh := s.judge(progress.Merge(ctx, shareOfCheck), reseeded, skip)
+		fresh := s.judge(progress.Merge(ctx, shareOfCheck), s.checks, reseeded, skip)
 		if fresh == nil {
 			return false
 		}
@@ -52,7 +53,7 @@ func (s *search) confirm(ctx context.Context, t *trial) bool {
 		if fresh.BatchCheck == nil {
 			verdicts = objectives.EvaluateBeforeWindows(fresh, reseeded)
 		}
-		t.usual = append(t.usual, s.usagesIn(fresh)...)
+		t.addUsualRuns(fresh, s.limits)
 		if s.rejects(t, verdicts, failsWithOtherSeeds) {
 			return false
 		}
@@ -141,8 +142,7 @@ func (s *search) verdictsOnGroup(whole *result.Set) (verdicts []result.Objective
 }
 
 // judge returns the result of study.Judge, or nil after it has set s.err.
-func (s *search) judge(ctx context.Context, spec *scenario.Spec, skip study.Steps) *result.Set {
-	o := s.options
+func (s *search) judge(ctx context.Context, o study.Options, spec *scenario.Spec, skip study.Steps) *result.Set {
 	skip[study.Windows] = skip[study.Windows] || o.Skip[study.Windows]
 	o.Skip = skip
 
@@ -165,11 +165,11 @@ func (s *search) judgeWhole(ctx context.Context, t *trial, skip study.Steps) *re
 	switch {
 	case t.judged != nil:
 	case slices.ContainsFunc(s.spec.Objectives, asksAboutGroup):
-		t.judged = s.judge(ctx, t.spec, skip)
+		t.judged = s.judge(ctx, s.options, t.spec, skip)
 	default:
 		shared := study.FurtherAnalyses()
 		shared[study.Windows] = skip[study.Windows]
-		t.judged = s.judge(ctx, t.spec, shared).WithoutWindows()
+		t.judged = s.judge(ctx, s.options, t.spec, shared).WithoutWindows()
 		if t.judged != nil {
 			t.judged.ShareAnalysesOf(s.todaysSet)
 			objectives.Evaluate(t.judged, t.spec)

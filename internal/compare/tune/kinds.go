@@ -29,6 +29,8 @@ const (
 	onLag, onRate, onCPU = "lag", "records_per_second", "cpu"
 )
 
+const flink = "flink"
+
 // A kind is one way to size the group.
 type kind struct {
 	autoscaler, metric string
@@ -45,7 +47,10 @@ type setting struct {
 // moved returns the setting with one value some steps further up its ladder, or at its end. The ladder must not be empty.
 func (x setting) moved(parameter, steps int) setting {
 	ladder := x.kind.ladders[parameter]
-	at, _ := slices.BinarySearch(ladder, x.values[parameter])
+	at, isOnRung := slices.BinarySearch(ladder, x.values[parameter])
+	if !isOnRung && steps > 0 {
+		at--
+	}
 	x.values[parameter] = ladder[max(0, min(at+steps, len(ladder)-1))]
 	return x
 }
@@ -194,7 +199,7 @@ func (s *space) targets(k *kind, delay float64) []float64 {
 		capacity = s.group.MaxCPUMetric()
 	case k.metric == onCPU:
 		capacity = float64(processing.Time) / float64(processing.TotalTimePerRecord())
-	case k.autoscaler == "flink": // Its target is a utilization.
+	case k.autoscaler == flink: // Its target is a utilization.
 		capacity = 1
 	}
 	return geometric(leastLoad*capacity, mostLoad*capacity, loadStep)
@@ -228,6 +233,8 @@ func (x setting) fields() (all [parameterCount]field) {
 	if info, _ := autoscale.FindKind(x.kind.autoscaler); info.TargetConfigKey != "" {
 		unit := map[string]string{onRate: "/s", "lag_time": "s"}[x.kind.metric]
 		all[target] = field{info.TargetConfigKey, format.DecimalToSixPlaces(x.values[target]) + unit}
+	} else if x.kind.autoscaler == flink {
+		all[target] = field{"utilization_target", format.DecimalToSixPlaces(x.values[target])}
 	}
 	if x.kind.usesHPA() {
 		all[window] = field{"scale_down_stabilization_window", format.Decimal(x.values[window]) + "s"}

@@ -62,9 +62,14 @@ func (s *search) report(ctx context.Context, best *trial) (*Result, error) {
 	// Without windows, the other rows keep the margins of the flow model.
 	skip := study.Steps{study.Windows: hasExpensiveWindows(cmp.Or(best, rows[0]).judged)}
 
+	maxRuns := freshRuns
+	if s.checks.Model.Plane != s.options.Model.Plane { // The batch model is slow.
+		maxRuns = 1
+	}
+
 	for i, t := range rows {
-		if t.judged == nil && t.spec.Replications > freshRuns { // The row only illustrates its kind.
-			t.spec = t.spec.WithRuns(freshRuns)
+		if t.judged == nil && t.spec.Replications > maxRuns { // The row only illustrates its kind.
+			t.spec = t.spec.WithRuns(maxRuns)
 		}
 		if s.judgeWhole(progress.Merge(ctx, 1/float64(len(rows))), t, skip); s.err != nil {
 			return nil, s.err
@@ -89,7 +94,17 @@ func (s *search) report(ctx context.Context, best *trial) (*Result, error) {
 		outcome.hasSparePod = !s.group.IsShareGroup() && s.mostPods() > s.podsForPartitions() &&
 			int(best.values[maximum]) == s.mostPods()
 	}
-	return &Result{options.NewTable(in), outcome}, nil
+	return &Result{newTable(in), outcome}, nil
+}
+
+// newTable returns a table that recommends only today's setting or the confirmed one.
+func newTable(in options.Input) *options.Table {
+	t := options.NewTable(in)
+	if t.Recommended == nil || *t.Recommended == 0 || t.Rows[*t.Recommended].IsPreferred {
+		return t
+	}
+	in.Options[*t.Recommended].Objection = isUnchecked
+	return newTable(in)
 }
 
 // unrelatedObjectives returns the objectives that verdictsOnGroup leaves out.
@@ -247,7 +262,7 @@ func (r *Result) Report() *render.Document {
 	}
 
 	best := &r.Rows[*r.Tune.Best]
-	if r.Recommended != nil && *r.Recommended != *r.Tune.Best {
+	if r.Recommended != nil && *r.Recommended != *r.Tune.Best { // Today's setting is better in another respect.
 		d.AddLeadLine("Tried", tried+". Only "+best.Name+" was confirmed with 10 % more traffic and other seeds.")
 		return d
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/sim/lists"
 	"github.com/kafkasim/kafkasim/sim/rng"
+	"github.com/kafkasim/kafkasim/sim/stats"
 	"github.com/kafkasim/kafkasim/sim/work"
 )
 
@@ -34,7 +35,8 @@ const (
 // Schwefel, "Evolution strategies", Natural Computing 1, 2002). Only the leading setting gets further runs.
 type search struct {
 	*space
-	options   study.Options  // for judging
+	options   study.Options  // for judging the whole scenario
+	checks    study.Options  // for judging a setting with more traffic and with other seeds
 	model     models.Options // for single runs
 	todaysSet *result.Set
 	limits    []rerun.Limit
@@ -120,7 +122,7 @@ func (s *search) explore(ctx context.Context) {
 
 	// Rate and CPU usage are nearly proportional, so the later of those kinds only repeats the best of the earlier.
 	var twin *kind
-	onLoad := lists.Filter(autoscaled, func(k *kind) bool { return !k.scalesOnLag() })
+	onLoad := lists.Filter(autoscaled, func(k *kind) bool { return !k.scalesOnLag() && len(k.ladders[target]) > 0 })
 	if len(onLoad) > 1 {
 		twin = onLoad[len(onLoad)-1]
 	}
@@ -171,14 +173,17 @@ func (s *search) sweep(ctx context.Context, k *kind) {
 		}
 
 		ladder := k.ladders[i]
-		at, _ := slices.BinarySearch(ladder, best.values[i])
-		direction, rungs := -1, at
+		direction := -1
 		if i == target {
-			direction, rungs = 1, len(ladder)-1-at
+			direction = 1
 		}
+		rungs := stats.CountFunc(ladder, func(v float64) bool { return cmp.Compare(v, best.values[i]) == direction })
+
+		// Fewer pods can cost more, if the autoscaler starts to oscillate.
+		isNoWorse := func(t *trial) bool { return t.hours <= best.hours*nearlyEqual && s.passes(t) }
 		sort.Search(rungs, func(n int) bool {
 			x := best.moved(i, direction*(n+1))
-			return x.values[minimum] > x.values[maximum] || !slices.ContainsFunc(s.try(ctx, x), s.passes)
+			return x.values[minimum] > x.values[maximum] || !slices.ContainsFunc(s.try(ctx, x), isNoWorse)
 		})
 	}
 }
@@ -311,7 +316,7 @@ func (s *search) breed(ctx context.Context, k *kind) bool {
 }
 
 // mutate moves some values of a trial along their ladders. A mutation is promising if it takes pods from a trial that
-// passes, or gives pods to one that fails.
+// passes, or gives pods to one that fails. A higher minimum or a longer window may also end a costly oscillation.
 func (s *search) mutate(parent *trial) (x setting, isPromising bool) {
 	const chance, meanStep = 0.4, 0.08 // The step is a share of the ladder.
 	x = parent.setting
@@ -326,7 +331,8 @@ func (s *search) mutate(parent *trial) (x setting, isPromising bool) {
 		x = x.moved(i, steps)
 
 		addsPods := (x.values[i] > parent.values[i]) != (i == target)
-		isPromising = isPromising || (x.values[i] != parent.values[i] && addsPods != s.passes(parent))
+		isPromising = isPromising || (x.values[i] != parent.values[i] && addsPods != s.passes(parent)) ||
+			(addsPods && (i == minimum || i == window) && s.oscillates(parent))
 	}
 
 	if x.kind.autoscaler == fixed {
@@ -335,10 +341,16 @@ func (s *search) mutate(parent *trial) (x setting, isPromising bool) {
 	return x, isPromising && x.values[minimum] <= x.values[maximum]
 }
 
+// oscillates reports whether a trial rebalances more often than a group that only follows its traffic.
+func (s *search) oscillates(t *trial) bool {
+	const maxPerHour = 4 // a judgement call; the default scale-down window allows 24
+	return t.rebalances > maxPerHour*s.spec.Duration.Hours()
+}
+
 // translate returns the best setting of one kind for another, with targets just below the same utilization.
 func (s *search) translate(from, to *kind) []setting {
 	best := cmp.Or(s.choose(s.ranked(from)), s.closest(s.trialsOf(from)))
-	if best == nil || len(from.ladders[target]) == 0 || len(to.ladders[target]) == 0 {
+	if best == nil {
 		return nil
 	}
 

@@ -44,6 +44,7 @@ type trial struct {
 
 	// The highest ratio of a figure to its limit, for each run with the usual traffic and with more.
 	usual, heavy []float64
+	peaks        []float64 // like usual, but only for the limits that each run must meet
 
 	isConfirmed bool
 	objection   string      // why it was not confirmed, or ""
@@ -52,20 +53,26 @@ type trial struct {
 
 func (t *trial) runCount() int { return len(t.usual) + len(t.heavy) }
 
+func (t *trial) addUsualRuns(set *result.Set, limits []rerun.Limit) {
+	onPeaks := lists.Filter(limits, func(l rerun.Limit) bool { return l.AppliesToEachRun })
+	t.usual = append(t.usual, usagesIn(set, limits)...)
+	t.peaks = append(t.peaks, usagesIn(set, onPeaks)...)
+}
+
 // usage returns the share of its limit that the tightest objective may reach. From three runs at the usual traffic on, it
-// includes their spread.
+// includes the spread of their peaks.
 func (t *trial) usage() float64 {
 	// The peak of a run has about a Gumbel distribution (Gumbel, "Statistics of Extremes", 1958), which exceeds its mean
 	// by six deviations in 1 of 3,900 runs. Ten seeds of 20 runs then pass in 95 % of the cases.
 	const minRuns, deviations = 3, 6
 	highest := slices.Max(slices.Concat(t.usual, t.heavy))
-	if len(t.usual) < minRuns || math.IsInf(highest, 1) {
+	if len(t.peaks) < minRuns || math.IsInf(highest, 1) {
 		return highest
 	}
 
-	mean := stats.Mean(t.usual)
-	squares := lists.Sum(t.usual, func(v float64) float64 { return float64((v - mean) * (v - mean)) })
-	return max(highest, mean+float64(deviations*math.Sqrt(squares/float64(len(t.usual)-1))))
+	mean := stats.Mean(t.peaks)
+	squares := lists.Sum(t.peaks, func(v float64) float64 { return float64((v - mean) * (v - mean)) })
+	return max(highest, mean+float64(deviations*math.Sqrt(squares/float64(len(t.peaks)-1))))
 }
 
 // addHeadroom returns a scenario with more traffic, or nil if that is invalid.
@@ -91,7 +98,7 @@ func (s *search) withFreshSeed(t *trial, number uint64) *scenario.Spec {
 // the partition count. The trial then gets the lower tolerance that `kafkasim run` would advise.
 func (s *space) newTrial(x setting) *trial {
 	t := &trial{setting: x, spec: fixes.ApplyIfDeployable(s.spec, s.overrides(x))}
-	if t.spec == nil || !mayStick(t.spec) || mayStick(s.spec) {
+	if t.spec == nil || countSticking(t.spec) <= countSticking(s.spec) {
 		return t
 	}
 
@@ -102,8 +109,9 @@ func (s *space) newTrial(x setting) *trial {
 	return t
 }
 
-func mayStick(spec *scenario.Spec) bool {
-	return slices.ContainsFunc(spec.Warnings, func(p diag.Problem) bool { return p.Kind == diag.AutoscalerMayStick })
+// countSticking returns the number of groups whose autoscaler may stop short of the partition count.
+func countSticking(spec *scenario.Spec) int {
+	return stats.CountFunc(spec.Warnings, func(p diag.Problem) bool { return p.Kind == diag.AutoscalerMayStick })
 }
 
 func (s *space) overridesOf(t *trial) []scenario.Override {
@@ -159,9 +167,9 @@ func (s *search) addRun(ctx context.Context, trials ...*trial) {
 			t.usual = append(t.usual, math.Inf(1))
 			continue
 		case isHeavy(t):
-			t.heavy = append(t.heavy, s.usagesIn(set)...)
+			t.heavy = append(t.heavy, usagesIn(set, s.limits)...)
 		default:
-			t.usual = append(t.usual, s.usagesIn(set)...)
+			t.addUsualRuns(set, s.limits)
 			t.hours += (s.hoursIn(set) - t.hours) / float64(len(t.usual))
 		}
 		s.record(t, sets[i])
@@ -194,11 +202,11 @@ func (s *search) hoursIn(set *result.Set) float64 {
 
 // usagesIn returns the highest ratio of a figure to its limit for each of a result's own runs. The figures get the flow
 // model's margin, as they do for a verdict.
-func (s *search) usagesIn(set *result.Set) []float64 {
+func usagesIn(set *result.Set, limits []rerun.Limit) []float64 {
 	set = set.WithoutWindows()
 	usages := make([]float64, set.Replications)
 	for run := range usages {
-		for _, limit := range s.limits {
+		for _, limit := range limits {
 			if figure := limit.In(rerun.Run{Set: set, Index: run}); figure > 0 {
 				highest := set.HighestRealFigure(limit.Metric, limit.StatisticName(), figure, false)
 				usages[run] = max(usages[run], highest/limit.Bound)

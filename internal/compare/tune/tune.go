@@ -27,6 +27,7 @@ import (
 	"github.com/kafkasim/kafkasim/sim/lists"
 	"github.com/kafkasim/kafkasim/sim/progress"
 	"github.com/kafkasim/kafkasim/sim/rng"
+	"github.com/kafkasim/kafkasim/sim/work"
 )
 
 // budgetFactor is the budget of a large scenario, as a multiple of the work of its own runs and its year.
@@ -92,10 +93,21 @@ func newSearch(spec *scenario.Spec, today *result.Set, group string, o study.Opt
 		todaysWork += today.Yearly.Work.Total()
 	}
 
+	// The batch model may suit a few runs, but be too slow for all the checks of a setting.
+	checks := o
+	if today.Plane == modelname.Batch {
+		isSlow := todaysWork*freshSeeds*freshRuns > minBudget*work.Units(today.Replications)
+		if isSlow && !o.Skip[study.Windows] { // --plane skips the windows, which the flow model would need.
+			checks.Model.Plane = modelname.Flow
+		}
+		todaysWork = 0 // It says nothing about the time of the flow model, which explores the settings.
+	}
+
 	return &search{
 		space:     newSpace(spec, &spec.Groups[spec.GroupIndex(group)]),
 		todaysSet: today,
 		options:   o,
+		checks:    checks,
 		model: models.Options{
 			Plane: modelname.Flow, Workers: cmp.Or(o.Model.Workers, runtime.GOMAXPROCS(0)), Cache: o.Model.Cache,
 		},

@@ -3,18 +3,22 @@ package tune
 import (
 	"bytes"
 	"errors"
+	"math"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/compare"
 	"github.com/kafkasim/kafkasim/internal/compare/options"
+	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/internal/study/fixes"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/lists"
+	"github.com/kafkasim/kafkasim/sim/work"
 )
 
 // tuneSmall tunes an hour of a small group. At its peak, the traffic keeps four of its six pods busy.
@@ -108,22 +112,68 @@ func TestFlagsAreShownIfAnUnrelatedObjectiveFails(t *testing.T) {
 	}
 }
 
+func optionWithVerdict(t *testing.T, name string, verdict result.Verdict) options.Option {
+	t.Helper()
+	spec, _ := load(t, "small")
+	met := result.ObjectiveResult{Expression: "rebalances < 1", Metric: "rebalances", Verdict: verdict}
+	set := &result.Set{Plane: "flow", Replications: 1, Objectives: []result.ObjectiveResult{met}}
+	return options.Option{Name: name, Spec: spec, Set: set}
+}
+
 func TestFieldsOfARuledOutSettingAreNotAdvised(t *testing.T) {
 	t.Parallel()
-	spec, _ := load(t, "small")
-	option := func(name string, verdict result.Verdict) options.Option {
-		met := result.ObjectiveResult{Expression: "rebalances < 1", Metric: "rebalances", Verdict: verdict}
-		set := &result.Set{Plane: "flow", Replications: 1, Objectives: []result.ObjectiveResult{met}}
-		return options.Option{Name: name, Spec: spec, Set: set}
-	}
-
 	for verdict, want := range map[result.Verdict]bool{result.Pass: true, result.Fail: false} {
-		best := option("lag-based", verdict)
+		best := optionWithVerdict(t, "lag-based", verdict)
 		best.IsPreferred = true
-		table := options.NewTable(options.Input{Options: []options.Option{option("today", result.Pass), best}})
+		table := options.NewTable(
+			options.Input{Options: []options.Option{optionWithVerdict(t, "today", result.Pass), best}},
+		)
 		outcome := Outcome{Best: new(1), Object: "ScaledObject", Changes: []Change{{Field: "maxReplicaCount", To: "6"}}}
 		if text := markdownOf(t, &Result{table, outcome}); strings.Contains(text, "maxReplicaCount") != want {
 			t.Errorf("if the best setting's verdict is %v: %s", verdict, text)
+		}
+	}
+}
+
+func TestUnconfirmedSettingIsNotRecommended(t *testing.T) {
+	t.Parallel()
+	best := optionWithVerdict(t, "lag-based", result.Inconclusive)
+	best.IsPreferred = true
+	all := []options.Option{
+		optionWithVerdict(t, "today", result.Fail),
+		best,
+		optionWithVerdict(t, "fixed", result.Pass),
+	}
+	if table := newTable(options.Input{Options: all}); table.Recommended != nil {
+		t.Errorf("row %d is recommended", *table.Recommended)
+	}
+}
+
+func TestOnlyTheSpreadOfPeaksNeedsRoom(t *testing.T) {
+	t.Parallel()
+	usages := []float64{0.7, 0.8, 0.9} // Their deviation is 0.1.
+	onMean := trial{usual: usages, peaks: make([]float64, 3)}
+	onPeak := trial{usual: usages, peaks: usages}
+	if onMean.usage() != 0.9 || !(math.Abs(onPeak.usage()-1.4) < 1e-9) { // for rounding
+		t.Errorf("the usages are %v and %v", onMean.usage(), onPeak.usage())
+	}
+}
+
+func TestChecksAvoidASlowBatchModel(t *testing.T) {
+	t.Parallel()
+	spec, group := load(t, "small", "duration=1 min", "runs=1")
+	today := judge(t, spec, newTestOptions(1))
+	if got := newSearch(spec, today, group, study.Options{}).checks.Model.Plane; today.Plane != "batch" || got != "" {
+		t.Errorf("after quick runs of the %s model, the checks use %q", today.Plane, got)
+	}
+
+	charged, account := work.Open(t.Context())
+	work.Charge(charged, minBudget)
+	today.Work = account
+	for isFixed, want := range map[bool]string{false: "flow", true: "batch"} {
+		o := study.Options{Model: models.Options{Plane: "batch"}, Skip: study.Steps{study.Windows: isFixed}}
+		if got := newSearch(spec, today, group, o).checks.Model.Plane; got != want {
+			t.Errorf("if --plane is given: %v, the checks use %q", isFixed, got)
 		}
 	}
 }
@@ -202,6 +252,7 @@ func TestSettingsApplyToEveryFormOfGroup(t *testing.T) {
 		{"one-broker"},
 		{"two-topics", autoscaler + ".triggers=[{topic: views, lag_threshold: 900}, {topic: carts}]"},
 		{"small", autoscaler + "={kind: target_tracking, metric: cpu, target: 50 %, max: 6, startup: 20 s}"},
+		{"small", autoscaler + "={kind: flink, max: 6}"},
 		{"small", autoscaler + "={kind: schedule, steps: [{at: 0 h, members: 6}]}"},
 	} {
 		spec, group := load(t, c[0], c[1:]...)
