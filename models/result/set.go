@@ -313,6 +313,31 @@ func (b VerdictBasis) String() string {
 	}[b]
 }
 
+// Split returns the objective's statistic and its condition, such as "max(lag.time)" and "< 5 s". A saved result has
+// them only as text.
+func (o *ObjectiveResult) Split() (statistic, condition string) {
+	end := strings.LastIndexAny(o.Expression, "<>=")
+	if end < 0 {
+		return o.Expression, ""
+	}
+	statistic = strings.TrimRight(o.Expression[:end], "<>=!")
+	return strings.TrimSpace(statistic), o.Expression[len(statistic):]
+}
+
+// Function returns the function that the objective applies to its metric, such as "max", or "" if it has none.
+func (o *ObjectiveResult) Function() string {
+	if name, _, isCall := strings.Cut(o.Expression, "("); isCall {
+		return strings.TrimSpace(name)
+	}
+	return ""
+}
+
+// IsLowerLimit reports whether the objective's operator is > or >=.
+func (o *ObjectiveResult) IsLowerLimit() bool {
+	_, condition := o.Split()
+	return strings.HasPrefix(condition, ">")
+}
+
 // RestsOnGuesses reports whether the objective has no verdict until the user supplies its GuessedKeys.
 func (o *ObjectiveResult) RestsOnGuesses() bool { return len(o.GuessedKeys) > 0 }
 

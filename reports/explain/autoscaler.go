@@ -240,7 +240,7 @@ func (s situation) describeScaling() string {
 	text := map[autoscale.LimitReason]string{
 		autoscale.AtMaximum:          "the autoscaler is at its maximum of " + held,
 		autoscale.AtPartitionCount:   "the autoscaler stops at " + count,
-		autoscale.NearPartitionCount: stays + count + " is within the HPA's tolerance",
+		autoscale.NearPartitionCount: stays + "the HPA ignores a step as small as that to " + count,
 		autoscale.WithinTolerance:    stays + "its metric is within the tolerance",
 		autoscale.MetricUnavailable:  stays + "its metric is unavailable",
 		autoscale.NotActivated:       stays + "its metric does not exceed the activation threshold",

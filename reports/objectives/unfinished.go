@@ -65,7 +65,8 @@ func (ev *objectiveEvaluator) openProblems(out objectiveOutcome) (all []limitati
 		return []limitation{{status: endless, reason: p.Words}}
 	}
 	if miss := c.MissOf(o.Expression); miss != nil {
-		reason := "it reaches " + format.RoundedQuantity(float64(miss.Value), ev.metric.Unit) + " if the load goes on"
+		reason := "with the same traffic after the end of the run, it reaches " +
+			format.RoundedQuantity(float64(miss.Value), ev.metric.Unit)
 		return []limitation{{status: lowerBound, reason: reason + ev.adviseDuration(miss.Seconds)}}
 	}
 	for i := range c.Problems {

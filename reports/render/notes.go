@@ -46,11 +46,14 @@ func buildNotes(set *result.Set) (lines SummaryList) {
 }
 
 // lineIfAny returns a line, unless its text is empty.
-func lineIfAny(label, text string) []SummaryLine {
+func lineIfAny(label, text string) []SummaryLine { return SummaryList(nil).With(label, text) }
+
+// With returns the list with a further line, unless its text is empty.
+func (l SummaryList) With(label, text string) SummaryList {
 	if text == "" {
-		return nil
+		return l
 	}
-	return []SummaryLine{{Label: label, Text: text}}
+	return append(l, SummaryLine{Label: label, Text: text})
 }
 
 // SummarizeTraffic returns the line with the traffic factor of a scenario, if it has one. about may be nil.

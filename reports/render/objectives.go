@@ -93,13 +93,12 @@ func hasShownValue(o *result.ObjectiveResult) bool {
 
 // isDecidedByValue reports whether a reader can check a verdict by comparing the observed value with the limit.
 func isDecidedByValue(o *result.ObjectiveResult) bool {
-	_, condition := splitObjective(o.Expression)
 	switch {
 	case !hasShownValue(o):
 		return false
 	case o.Verdict != result.Fail || o.Basis == result.ByOpenEnd || o.Basis == result.ByProof:
 		return o.Verdict == result.Pass
-	case strings.HasPrefix(condition, ">"):
+	case o.IsLowerLimit():
 		return o.Observed <= o.Limit
 	}
 	return o.Observed >= o.Limit && o.Observed > 0
@@ -176,20 +175,9 @@ func hasCappedNines(o *result.ObjectiveResult) bool {
 	return o.Unit == "nines" && o.Limit <= result.MaxMeaningfulNines
 }
 
-// splitObjective splits an objective into its statistic and its condition, such as "max(lag.time)"
-// and "< 5 s". The condition is "" if the text has no comparison operator.
-func splitObjective(expression string) (statistic, condition string) {
-	end := strings.LastIndexAny(expression, "<>=")
-	if end < 0 {
-		return expression, ""
-	}
-	statistic = strings.TrimRight(expression[:end], "<>=!")
-	return strings.TrimSpace(statistic), expression[len(statistic):]
-}
-
 // describeMissedLimit returns a clause such as "max(rebalances) is 44, but must be < 10".
 func describeMissedLimit(set *result.Set, o *result.ObjectiveResult) string {
-	statistic, condition := splitObjective(o.Expression)
+	statistic, condition := o.Split()
 	if !hasShownValue(o) || condition == "" {
 		return o.Expression
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -106,7 +105,7 @@ func (c *overviewColumn) styleOf(set *result.Set, labels string, harm float64, d
 		isJudged := metric == c.metric+labels || (metric == c.metric && decidesWhole) ||
 			(coversRow && failsAlone(&o, harm))
 		if c.isPeak && analysis == scenario.OwnRuns { // A percentile says nothing about the peak.
-			isJudged = isJudged && strings.HasPrefix(o.Expression, "max(")
+			isJudged = isJudged && o.Function() == "max"
 		}
 		if isJudged && (analysis == c.analysis || (set.Years != nil && analysis.SearchedFaults() == 0)) {
 			return verdictStyle(o.Verdict)
@@ -117,12 +116,10 @@ func (c *overviewColumn) styleOf(set *result.Set, labels string, harm float64, d
 
 // failsAlone reports whether the harm of one cell is enough to fail an objective.
 func failsAlone(o *result.ObjectiveResult, harm float64) bool {
-	statistic, condition := splitObjective(o.Expression)
-	function, _, hasFunction := strings.Cut(statistic, "(")
-	if o.Verdict != result.Fail || harm == 0 || (hasFunction && function != "max" && function != "mean") {
+	if o.Verdict != result.Fail || harm == 0 || !slices.Contains([]string{"", "max", "mean"}, o.Function()) {
 		return false
 	}
-	if strings.HasPrefix(condition, ">") {
+	if o.IsLowerLimit() {
 		return o.Unit == "nines" && result.MaxMeaningfulNines-harm < o.Limit
 	}
 	return o.Unit != "nines" && harm > o.Limit

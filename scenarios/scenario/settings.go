@@ -355,7 +355,7 @@ func TrimPositionSuffix(location string) string {
 
 // settingSourceFile returns the name of the file that a setting comes from.
 func (s *Spec) settingSourceFile(w *Setting) string {
-	if w.ImportLocation == "" && w.Line > 0 {
+	if w.ImportLocation == "" && w.Line > 0 && s.sourceInComment(w.Line) == "" {
 		return "this scenario"
 	}
 	return TrimPositionSuffix(s.settingLocation(w))

@@ -73,7 +73,10 @@ func Names(noun string, names []string) string {
 	case n == 1:
 		return noun + " " + names[0]
 	case n > maxShown+1:
-		return noun + "s " + strings.Join(names[:maxShown], ", ") + " and " + strconv.Itoa(n-maxShown) + " others"
+		abridged := strings.Join(names[:maxShown], ", ") + " and " + strconv.Itoa(n-maxShown) + " others"
+		if len(abridged) < len(List(names)) { // Broker IDs can be shorter than their summary.
+			return noun + "s " + abridged
+		}
 	}
 	return noun + "s " + List(names)
 }

@@ -221,7 +221,7 @@ func describeCheckedScenario(c *gate.ScenarioReport) string {
 		parts = append(parts, "unchanged")
 	}
 	if c.IsNew {
-		parts = append(parts, "not in the baseline")
+		parts = append(parts, "no earlier version to compare with")
 	}
 	return strings.Join(parts, ", ")
 }

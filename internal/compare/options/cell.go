@@ -36,45 +36,53 @@ func (c *Cell) addPerRun(values []float64) {
 	}
 }
 
+// isRare reports whether the figure is above 0 only in a minority of the runs.
+func (c *Cell) isRare() bool {
+	affected := stats.CountFunc(c.perRun, func(v float64) bool { return v > 0 })
+	return affected > 0 && 2*affected < len(c.perRun)
+}
+
 // format rounds a cell as the report of its own result does.
-func (c *Cell) format(unit string) string {
+func (c *Column) format(x *Cell) string {
 	const minShownCount = 0.001
-	isCount := unit == "" || unit == "records"
+	isCount := c.Unit == "" || c.Unit == "records"
 	switch {
-	case math.IsNaN(c.Value):
+	case math.IsNaN(x.Value):
 		return format.Missing
-	case unit == "nines" && c.isLowerBound:
-		return objectives.FormatRoundedNines(c.bound, true)
-	case unit == "nines":
-		return objectives.FormatRoundedNines(c.Value, false)
-	case math.IsInf(c.Value, 1) && unit == "s":
+	case c.Unit == "nines" && x.isLowerBound:
+		return objectives.FormatRoundedNines(x.bound, true)
+	case c.Unit == "nines":
+		return objectives.FormatRoundedNines(x.Value, false)
+	case math.IsInf(x.Value, 1) && c.Unit == "s":
 		return "never"
-	case math.IsInf(c.Value, 1):
+	case math.IsInf(x.Value, 1):
 		return "unlimited"
-	case unit == unitFactor:
-		return format.Significant(c.Value, 2) + "x"
-	case unit == unitUSD:
-		return format.Money(c.Value, unit)
-	case unit == "member-seconds" || unit == "node-seconds": // The title has the unit, which is hours.
-		return format.Significant(c.Value/3600, 3)
-	case isCount && c.Value > 0 && c.Value < minShownCount:
+	case c.Unit == unitFactor:
+		return format.Significant(x.Value, 2) + "x"
+	case c.Unit == unitUSD:
+		return format.Money(x.Value, c.Unit)
+	case c.Unit == "member-seconds" || c.Unit == "node-seconds": // The title has the unit, which is hours.
+		return format.Significant(x.Value/3600, 3)
+	case isCount && x.Value > 0 && x.Value < minShownCount && !c.IsObjective: // A limit can be lower still.
 		return "almost 0"
-	case isCount && c.Value > 0 && c.Value < 1:
-		return format.Significant(c.Value, 2) + " on average"
-	case unit == "" && c.Value >= 1: // The mean of a count over the runs can have a fraction.
-		return format.WholeNumber(c.Value)
-	case unit == "":
-		return format.Significant(c.Value, 2)
+	case isCount && x.Value > 0 && x.Value < 1:
+		return format.Significant(x.Value, 2) + " on average"
+	case isCount && x.isRare() && !c.IsObjective: // The report of its own result has the highest run instead.
+		return format.ApproximateQuantity(x.Value, "records") + " on average"
+	case c.Unit == "" && x.Value >= 1: // The mean of a count over the runs can have a fraction.
+		return format.WholeNumber(x.Value)
+	case c.Unit == "":
+		return format.Significant(x.Value, 2)
 	}
-	return format.ApproximateQuantity(c.Value, unit)
+	return format.ApproximateQuantity(x.Value, c.Unit)
 }
 
 // markUnlike keeps a figure out of all comparisons. Reports still show it, with the mark that UnlikeNote explains.
-func (c *Cell) markUnlike(unit string) {
-	if !math.IsNaN(c.Value) {
-		c.Text = cmp.Or(c.Text, c.format(unit)) + "*"
+func (c *Column) markUnlike(x *Cell) {
+	if !math.IsNaN(x.Value) {
+		x.Text = cmp.Or(x.Text, c.format(x)) + "*"
 	}
-	*c = Cell{Value: math.NaN(), Text: c.Text, Verdict: c.Verdict, isUnlike: true}
+	*x = Cell{Value: math.NaN(), Text: x.Text, Verdict: x.Verdict, isUnlike: true}
 }
 
 // UnlikeNote explains the mark on a figure that is not compared.

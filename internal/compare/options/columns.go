@@ -12,7 +12,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/lists"
-	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 // A Column is one figure of all options. Reports show it as a line, with the options side by side.
@@ -85,7 +84,7 @@ func (t *Table) fill(c *Column, cellOf func(*Row) Cell) {
 	c.IsSame = !c.IsObjective
 	for i := range t.Rows {
 		cell := cellOf(&t.Rows[i])
-		cell.Text = cmp.Or(cell.Text, cell.format(c.Unit))
+		cell.Text = cmp.Or(cell.Text, c.format(&cell))
 		c.Cells = append(c.Cells, cell)
 		c.IsSame = c.IsSame && cell.Value == c.Cells[0].Value
 	}
@@ -101,13 +100,6 @@ func (t *Table) LacksWindows(metric string, set *result.Set) bool {
 	return slices.ContainsFunc(t.Sets(), func(o *result.Set) bool { return compare.LacksWindows(metric, set, o) })
 }
 
-// limitPattern matches the comparison that ends an objective.
-var limitPattern = regex.Lazy(`(<=?|>=?|==|!=)[^<>=]*$`)
-
-func isUpperLimit(expression string) bool {
-	return !strings.HasPrefix(limitPattern().FindString(expression), ">")
-}
-
 func (t *Table) addObjectiveColumns(all []measure) {
 	var expressions []string
 	for i := range t.Rows {
@@ -121,26 +113,23 @@ func (t *Table) addObjectiveColumns(all []measure) {
 }
 
 func (t *Table) newObjectiveColumn(first *result.ObjectiveResult, all []measure) Column {
+	statistic, condition := first.Split()
 	c := Column{
 		Name: first.Metric, Metric: first.Metric, Unit: first.Unit, IsObjective: true, Section: Objectives,
-		Limit: limitPattern().FindString(first.Expression), limit: first.Limit, isShown: true,
-		direction: scenario.MoreIsBetter,
+		Limit: condition, limit: first.Limit, isShown: true, direction: scenario.LessIsBetter,
 	}
-	if isUpperLimit(first.Expression) {
-		c.direction = scenario.LessIsBetter
+	if first.IsLowerLimit() {
+		c.direction = scenario.MoreIsBetter
 	}
-
-	var statistic string
-	if call, _, isCall := strings.Cut(first.Expression, ")"); isCall {
-		c.Name = call + ")"
-		statistic, _, _ = strings.Cut(call, "(")
+	if first.Function() != "" {
+		c.Name = statistic
 	}
 	c.Title = c.Name
 
 	analysis, metric := scenario.AnalysisOf(first.Metric)
 	base, labels := result.SplitMetricName(metric)
 	c.isOfPart = labels != ""
-	m := lists.FindRef(all, func(m measure) bool { return m.metric == base && m.statistic == statistic })
+	m := lists.FindRef(all, func(m measure) bool { return m.metric == base && m.statistic == first.Function() })
 	if m != nil {
 		c.Title = t.title(m, labels, analysis)
 	}
@@ -165,10 +154,10 @@ func (t *Table) newObjectiveColumn(first *result.ObjectiveResult, all []measure)
 		}
 		cell.Verdict = &o.Verdict
 		if o.IsLowerBound && !math.IsNaN(cell.Value) {
-			cell.Text = "≥ " + cell.format(c.Unit)
+			cell.Text = "≥ " + c.format(&cell)
 		}
 		if source == r.Set && t.LacksWindows(name, source) {
-			cell.markUnlike(c.Unit)
+			c.markUnlike(&cell)
 		}
 		return cell
 	})
@@ -193,7 +182,7 @@ func (t *Table) title(m *measure, labels string, analysis scenario.Analysis) str
 	case years != nil && (unit == "nines" || unit == "records"):
 		title += " " + years.DescribePeriod()
 	}
-	return title
+	return title + m.condition
 }
 
 // addMeasure adds the total of a figure, and its value for each topic or group.
@@ -352,7 +341,7 @@ func (t *Table) newMeasureColumn(m *measure, labels string, analysis scenario.An
 		}
 
 		if isUnlike {
-			merged.markUnlike(c.Unit)
+			c.markUnlike(&merged)
 		}
 		return merged
 	})
@@ -456,7 +445,7 @@ func (t *Table) addCapacityColumns(isResized bool) {
 	growth := add("growth", "room to grow", unitFactor, func(r *Row) Cell { return Cell{Value: r.capacity.Growth} })
 	growth.isShown = growth.differs() || isResized
 	room := growth.Cells
-	ofBrokers := add("growth.brokers", "room to grow on the brokers", unitFactor,
+	ofBrokers := add("growth.brokers", "room to grow for the brokers alone", unitFactor,
 		func(r *Row) Cell { return Cell{Value: r.capacity.GrowthOfBrokers} })
 	ofBrokers.isRepeated = slices.EqualFunc(room, ofBrokers.Cells, func(a, b Cell) bool { return a.Text == b.Text })
 	ofBrokers.isShown = ofBrokers.differs() && !ofBrokers.isRepeated

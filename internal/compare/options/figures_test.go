@@ -74,10 +74,19 @@ func TestNinesWithHumanErrorAreThoseOfTheWeakestTopic(t *testing.T) {
 
 func TestFractionsOfACountAreLabelled(t *testing.T) {
 	t.Parallel()
+	counts := Column{Unit: "records"}
 	for value, want := range map[float64]string{0: "0", 2.7e-15: "almost 0", 0.48: "0.48 on average", 3: "3"} {
-		if got := (&Cell{Value: value}).format("records"); got != want {
+		if got := counts.format(&Cell{Value: value}); got != want {
 			t.Errorf("%v is shown as %q, want %q", value, got, want)
 		}
+	}
+	if got := counts.format(&Cell{Value: 300, perRun: []float64{0, 0, 900}}); got != "300 on average" {
+		t.Errorf("a rare count is shown as %q", got)
+	}
+
+	counts.IsObjective = true
+	if got := counts.format(&Cell{Value: 0.0004}); got != "0.0004 on average" {
+		t.Errorf("the figure of an objective is shown as %q", got)
 	}
 }
 

@@ -30,6 +30,7 @@ type measure struct {
 	metric    string // without labels
 	statistic string // "max", "p50" or "p99"; "" for the value that a report shows
 	title     string
+	condition string // the end of the title, after the topic and the period
 	role      role
 	labelKey  string // the key by which the figure is broken down, if any
 	hasYear   bool   // whether the added year has the figure too
@@ -134,7 +135,7 @@ func measures(hoursUnit string) []measure {
 // humanErrorNines returns the stored nines of the weakest topic with or without the human error. They have a value only
 // if the objectives judge the other choice.
 func humanErrorNines(hasHumanError bool) measure {
-	title := "nines " + compare.HumanErrorStatistic(hasHumanError)
+	statistic := compare.HumanErrorStatistic(hasHumanError)
 	valueOf := func(run Run, _ string) float64 {
 		pooled, found := run.Set.NinesByHumanError(metricname.DurabilityStoredNines, hasHumanError)
 		if !found || run.Set.Years.HumanError.IsExcluded != hasHumanError || !countsAllLosses(run.Set, "") {
@@ -153,8 +154,8 @@ func humanErrorNines(hasHumanError bool) measure {
 		return lowest
 	}
 	return measure{
-		metric: strings.ReplaceAll(title, " ", "_"), title: "weakest topic's " + title, role: minor, hasYear: true,
-		unit: "nines", valueOf: valueOf,
+		metric: "nines_" + strings.ReplaceAll(statistic, " ", "_"), title: "lowest nines", condition: ", " + statistic,
+		role: minor, hasYear: true, unit: "nines", valueOf: valueOf,
 	}
 }
 

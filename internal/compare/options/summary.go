@@ -258,51 +258,43 @@ func (t *Table) Summary() (lines render.SummaryList) {
 		lines = t.summarizeRecommendation()
 	}
 	if today := t.unlistedToday; today != nil && today.IsRuledOut() {
-		lines = addLine(lines, "Today", format.Sentence("the file's own setting "+strings.Join(today.misses, "; ")))
+		lines = lines.With("Today", format.Sentence("the file's own setting "+strings.Join(today.misses, "; ")))
 	}
 
 	for i := range t.Rows {
 		switch r := &t.Rows[i]; {
 		case t.Recommended == nil || i == *t.Recommended || r.IsRuledOut():
 		case r.strengthens != "":
-			lines = addLine(lines, "Safer", r.Name+", for "+r.strengthens+".")
+			lines = lines.With("Safer", r.Name+", for "+r.strengthens+".")
 		case r.isTrade:
-			lines = addLine(lines, "Weaker", r.Name+", for "+strings.Join(r.Weakens, "; for ")+".")
+			lines = lines.With("Weaker", r.Name+", for "+strings.Join(r.Weakens, "; for ")+".")
 		}
 	}
 
 	for _, s := range t.groupTexts(t.describeRejection) {
 		const maxNames = 4
-		lines = addLine(lines, "Ruled out", format.CommaList(s.names, maxNames, maxNames-1)+": "+s.text)
+		lines = lines.With("Ruled out", format.CommaList(s.names, maxNames, maxNames-1)+": "+s.text)
 	}
 	if t.Recommended == nil && len(t.Rows) == 2 && t.TodayRow != nil && !t.Rows[1].IsRuledOut() {
-		lines = addLine(lines, "Getting there", t.Rows[1].describeSteps(t.today))
+		lines = lines.With("Getting there", t.Rows[1].describeSteps(t.today))
 	}
 	if slices.ContainsFunc(t.Sets(), t.Rows[0].Set.DiffersInAcksAll) {
-		lines = addLine(lines, "Trade-off", "With acks=all, a failed follower stalls writes too, until it leaves "+
+		lines = lines.With("Trade-off", "With acks=all, a failed follower stalls writes too, until it leaves "+
 			"the ISR. Otherwise only a failed leader does.")
 	}
 	return lines
 }
 
-// addLine appends a line unless its text is empty.
-func addLine(lines render.SummaryList, label, text string) render.SummaryList {
-	if text == "" {
-		return lines
-	}
-	return append(lines, render.SummaryLine{Label: label, Text: text})
-}
-
 func (t *Table) summarizeRecommendation() (lines render.SummaryList) {
 	r := &t.Rows[*t.Recommended]
-	lines = addLine(lines, "Worse", t.listDifferences(*t.Recommended, true))
-	lines = addLine(lines, "Better", t.listDifferences(*t.Recommended, false))
+	lines = lines.With("Worse", t.listDifferences(*t.Recommended, true))
+	lines = lines.With("Better", t.listDifferences(*t.Recommended, false))
 	for _, text := range r.Weakens {
-		lines = addLine(lines, "Weaker", format.Sentence("for "+text))
+		lines = lines.With("Weaker", format.Sentence("for "+text))
 	}
-	lines = addLine(lines, "Caveat", r.describeCaveats())
+	lines = lines.With("Caveat", r.describeCaveats())
 	if t.Search == nil { // A search lists the fields to change.
-		lines = addLine(lines, "Getting there", r.describeSteps(t.today))
+		lines = lines.With("Getting there", r.describeSteps(t.today))
 	}
 	if t.Reference() != *t.Recommended || t.TodayRow == nil {
 		lines = append(lines, r.FlagLines()...)
@@ -379,7 +371,7 @@ func (t *Table) DescribeSameFigures() string {
 		values := slices.Compact([]string{c.Cells[best].Text, c.Cells[worst].Text})
 		text := strings.Join(values, " to ")
 		if most := c.Cells[worst].Value; c.Unit == "records" && most > 0 && most < minNotableCount {
-			text = "negligible"
+			text = "under " + format.Decimal(minNotableCount)
 		}
 		if slices.ContainsFunc(c.Cells, func(x Cell) bool { return math.IsNaN(x.Value) }) {
 			text += " where known"

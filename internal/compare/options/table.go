@@ -262,7 +262,7 @@ func mergeObjectives(runs []Run) (all []result.ObjectiveResult) {
 			case o.Verdict == result.NoData:
 			case known.Verdict == result.NoData || severity(o.Verdict) > severity(known.Verdict):
 				*known = o
-			case o.Verdict == known.Verdict && (o.Observed > known.Observed) == isUpperLimit(o.Expression):
+			case o.Verdict == known.Verdict && (o.Observed > known.Observed) != o.IsLowerLimit():
 				*known = o
 			}
 		}

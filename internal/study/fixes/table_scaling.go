@@ -233,7 +233,7 @@ func autoscalerLimitSettings() []setting {
 					float64(t.group.Processing.Threads*t.group.ConsumersPerPod())
 			}),
 			action: "lower lagThreshold of {name} from {from} to {to}", benefit: "KEDA adds pods at a smaller lag",
-			tradeOff: "more consumers to run, even at low load", isPaid: true,
+			tradeOff: "the group grows sooner, which can cost more", isPaid: true,
 		},
 		{
 			events:   busyConsumers,

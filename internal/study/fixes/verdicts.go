@@ -190,7 +190,7 @@ func (s *search) runsNeededBy(v *variant, objective int) int {
 // describeObjectives returns sentences about the objectives that the original scenario or a fix misses. Unless the fix
 // was run in full, they state only what the test runs measured.
 func (s *search) describeObjectives(series []*step) (text string) {
-	var failing, undecided, within, beyond, untested, needRuns, inBatchModel []string
+	var failing, undecided, within, beyond, untested, needRuns, unproven, inBatchModel []string
 	v := series[len(series)-1].variant
 	passed := 0
 	for i := range s.set.Objectives {
@@ -213,6 +213,8 @@ func (s *search) describeObjectives(series []*step) (text string) {
 			beyond = append(beyond, o.Expression)
 		case verdict == result.Inconclusive && o.IsBeyondLimit() && after.Needs > 0:
 			needRuns = append(needRuns, o.Expression)
+		case verdict == result.Inconclusive && o.IsBeyondLimit() && after.Basis == result.BySearch:
+			unproven = append(unproven, o.Expression)
 		case verdict == result.Inconclusive && (o.IsBeyondLimit() || o.Verdict == result.Pass):
 			undecided = append(undecided, o.Expression)
 		case o.IsBeyondLimit() && isMeasured:
@@ -235,6 +237,7 @@ func (s *search) describeObjectives(series []*step) (text string) {
 	add("The fix meets the %s", met)
 	add("The test runs are within the limit of the %s; rerun with the fix for a verdict", within)
 	add("The test runs are within the limit of the %s; a verdict needs more runs", needRuns)
+	add("That does not prove the %s, because faults that were not tried may lose more", unproven)
 	add("The fix leaves the %s inconclusive", undecided)
 	add("The test runs miss the limit of the %s", beyond)
 	add("Detailed runs of the fix fail the %s", inBatchModel)

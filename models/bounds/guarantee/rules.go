@@ -317,6 +317,7 @@ func retryGuarantees(p *producerTraits) []Guarantee {
 			},
 		}
 	}
+	const withoutRetries = "a failed send is not retried, so it is never duplicated"
 	noDuplicates := Guarantee{Kind: NoDuplicates, Level: 1}
 	order := Guarantee{Kind: OrderedRetries, Level: 1}
 	noDuplicates.Words = "retries never duplicate a record"
@@ -325,8 +326,10 @@ func retryGuarantees(p *producerTraits) []Guarantee {
 	case p.idempotence:
 		noDuplicates.Settings = []string{cite(p.names, "enable.idempotence", "true")}
 	case p.acks == scenario.AcksNone:
+		noDuplicates.Words = withoutRetries
 		noDuplicates.Settings = []string{p.acksSetting()}
 	case !p.canRetry && !p.resendsToNewLeader:
+		noDuplicates.Words = withoutRetries
 		noDuplicates.Settings = []string{cite(p.names, "retries", "0")}
 	default:
 		noDuplicates.Level = 0

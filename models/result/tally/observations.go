@@ -78,7 +78,7 @@ func (c *Counts) UnfinishedActivityWarnings() (warnings []diag.Warning) {
 		if c.Groups[g].LagPeak.IsUndrained() {
 			warnings = append(warnings, diag.LagNotDrained.Warning(
 				"group "+c.Spec.Groups[g].Name+
-					" had not drained its lag when the run ended, so it has no value for lag.drain"))
+					" was still behind when the run ended, so its time to catch up (lag.drain) is unknown"))
 		}
 	}
 	for i := range c.RequestCountsByCaller {
