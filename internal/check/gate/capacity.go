@@ -81,7 +81,7 @@ func measureLoad(spec, named *scenario.Spec) []measure {
 	all := []measure{measureDisks(spec, load)}
 	for i := range load.Groups {
 		all = append(all, measureGroup(named, i, &load.Groups[i])...)
-		all = append(all, measurePolls(&named.Groups[i], &load.Groups[i]))
+		all = append(all, measurePolls(named, &named.Groups[i], &load.Groups[i]))
 	}
 	all = append(all, measureAutoscalers(spec, named, load)...)
 	for i := range spec.Producers {
@@ -143,14 +143,17 @@ func measureGroup(spec *scenario.Spec, index int, load *sizing.GroupLoad) []meas
 // measurePolls returns the time of a Java consumer's poll as a share of max.poll.interval.ms, for the backlog that builds
 // up until a crashed member is noticed. Above that limit, the consumer leaves the group, and the next one gets the same
 // records (kafka.md C.1).
-func measurePolls(g *scenario.Group, load *sizing.GroupLoad) measure {
+func measurePolls(spec *scenario.Spec, g *scenario.Group, load *sizing.GroupLoad) measure {
 	m := measure{name: "the polls of group " + g.Name}
-	if g.Client != scenario.Java || g.IsShareGroup() {
+	if g.Client != scenario.Java || g.IsShareGroup() || load.Limit.Kind == sizing.ClientQuota {
 		return m
 	}
 
-	fullPoll := g.Processing.Time.Seconds() * float64(g.Config.MaxPollRecords) / float64(max(1, g.Processing.Threads))
-	seconds := min(fullPoll, g.Config.SessionTimeout.Seconds()*min(1, load.Limit.Used))
+	fill := 1.0 // the share of max.poll.records that the fetch of one partition holds
+	for _, in := range lists.FlatMap(g.Topics, spec.TopicInflows) {
+		fill = min(fill, float64(g.Config.PartitionFetchMax)/in.MeanRecordBytes/float64(g.Config.MaxPollRecords))
+	}
+	seconds := min(fill*g.FullPollTime().Seconds(), g.Config.SessionTimeout.Seconds()*min(1, load.Limit.Used))
 	m.value = seconds / g.Config.MaxPollInterval.Seconds()
 	m.isExceeded = m.value > 1
 	m.message = fmt.Sprintf("group %s keeps rebalancing after a consumer crash: a poll then takes %s, which is %s of "+

@@ -89,6 +89,7 @@ func TestCalculatedFindings(t *testing.T) {
 
 		{"a short poll interval", nil, pollLimit("1000"), SeverityInfo},
 		{"a poll interval below a full poll", nil, pollLimit("400"), SeverityFailure},
+		{"polls that a fetch cannot fill", nil, pollLimit("400, max.partition.fetch.bytes: 100000"), SeverityInfo},
 
 		{"a higher lag target", scaled("100"), []string{"100}", "10000}"}, SeverityInfo},
 		{"a lag target beyond the objective", scaled("100"), []string{"100}", "20000000}"}, SeverityFailure},

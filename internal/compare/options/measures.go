@@ -154,7 +154,7 @@ func humanErrorNines(hasHumanError bool) measure {
 		return lowest
 	}
 	return measure{
-		metric: "nines_" + strings.ReplaceAll(statistic, " ", "_"), title: "lowest nines", condition: ", " + statistic,
+		metric: strings.ReplaceAll("nines "+statistic, " ", "_"), title: "lowest nines", condition: ", " + statistic,
 		role: minor, hasYear: true, unit: "nines", valueOf: valueOf,
 	}
 }

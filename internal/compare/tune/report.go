@@ -144,6 +144,7 @@ func (s *search) flags(t *trial) []string {
 func (s *search) objectionTo(t, best *trial) string {
 	verdicts := s.verdictsOnGroup(t.judged)
 	isFailed := func(o result.ObjectiveResult) bool { return o.Verdict == result.Fail }
+	lacksRuns := func(o result.ObjectiveResult) bool { return o.Needs > 0 }
 	switch {
 	case t == best, slices.ContainsFunc(verdicts, isFailed):
 		return ""
@@ -153,7 +154,8 @@ func (s *search) objectionTo(t, best *trial) string {
 		return failsWithMoreTraffic
 	case best == nil, !s.passes(t):
 		return isUnconfirmed
-	case slices.ContainsFunc(verdicts, isUnmet) && t.judged.BatchCheck == nil && best.judged.BatchCheck != nil:
+	case slices.ContainsFunc(verdicts, isUnmet) && t.judged.BatchCheck == nil && best.judged.BatchCheck != nil,
+		slices.ContainsFunc(verdicts, lacksRuns) && t.judged.Replications < best.judged.Replications:
 		return isUnchecked
 	}
 	return ""
@@ -166,7 +168,7 @@ func (s *search) changes(t *trial) []Change {
 	for i, f := range x.fields() {
 		c := Change{}
 		c.Field, c.To = x.manifestField(i)
-		if i == target && x.kind.metric == onRate {
+		if i == target && x.kind.metric == onRate && x.kind.autoscaler != flink {
 			c.unit = "records/s per pod"
 		}
 		if x.kind.isTodays {

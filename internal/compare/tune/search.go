@@ -344,7 +344,7 @@ func (s *search) mutate(parent *trial) (x setting, isPromising bool) {
 // oscillates reports whether a trial rebalances more often than a group that only follows its traffic.
 func (s *search) oscillates(t *trial) bool {
 	const maxPerHour = 4 // a judgement call; the default scale-down window allows 24
-	return t.rebalances > maxPerHour*s.spec.Duration.Hours()
+	return t.kind.autoscaler != fixed && t.rebalances > maxPerHour*s.spec.Duration.Hours()
 }
 
 // translate returns the best setting of one kind for another, with targets just below the same utilization.

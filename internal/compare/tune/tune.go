@@ -96,7 +96,7 @@ func newSearch(spec *scenario.Spec, today *result.Set, group string, o study.Opt
 	// The batch model may suit a few runs, but be too slow for all the checks of a setting.
 	checks := o
 	if today.Plane == modelname.Batch {
-		isSlow := todaysWork*freshSeeds*freshRuns > minBudget*work.Units(today.Replications)
+		isSlow := today.Work.Total()*freshSeeds*freshRuns > minBudget*work.Units(today.Replications)
 		if isSlow && !o.Skip[study.Windows] { // --plane skips the windows, which the flow model would need.
 			checks.Model.Plane = modelname.Flow
 		}
