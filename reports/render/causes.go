@@ -200,8 +200,8 @@ func suggestTuning(set *result.Set) SummaryList {
 		isOnLag := scenario.IsOfOwnRuns(o.Metric) && result.HasPrefix(o.Metric, "lag.", metricname.DeliveryLatency)
 		scalesGroup := func(d result.Decision) bool { return d.Metric != "" && d.Group == group }
 		if isOnLag && slices.ContainsFunc(set.Decisions, scalesGroup) {
-			flag := "--tune " + result.ShellQuote(group)
-			return lineIfAny("Tune", "for the cheapest setting, run kafkasim compare on this file with "+flag)
+			command := "kafkasim compare FILE --tune " + result.ShellQuote(group)
+			return lineIfAny("Tune", command+" finds the cheapest setting")
 		}
 	}
 	return nil
