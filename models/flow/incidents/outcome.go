@@ -35,9 +35,8 @@ func (st *Stage) applyIncidentOutcome(
 		recovery := stallRecovery{
 			cause: class.stallCause, keepsLeader: class.placement[0] == 0, outcome: o, incidentStart: at,
 		}
-		reroute.leaderlessAt = st.advanceForShutdown(class, at.Add(stall.From), reroute.leaderlessAt)
 		if stall == o.ProduceStall {
-			st.addFailedSends(at, class, o, reroute)
+			st.addFailedSends(at, class, o, othersWritable)
 		}
 		for _, p := range class.partitions {
 			recovery.requests = st.pendingRequestsOf(p, at.Add(stall.From), recovery.keepsLeader, o.UnderMinISRTime > 0)

@@ -403,6 +403,7 @@ func (st *Stage) rerouteTimesFor(
 			*t = st.Faults.NextActiveControllerTime(clusterIndex, *t)
 		}
 	}
+	times.leaderlessAt = st.advanceForShutdown(class, at.Add(stall.From), times.leaderlessAt)
 	return times
 }
 
