@@ -80,6 +80,38 @@ faults: [{at: 5 s, kind: broker_crash, target: broker 1, duration: 300 s}]
 	}
 }
 
+// Writes fail for 300 s, which is 6,000 records in all partitions. Records that fail at once form no queue, so a
+// partitioner does not avoid their partitions. The margin is 30 s for the elections, the restart and the reconnect.
+func TestProducersWithoutKeysKeepFailingInLongOutage(t *testing.T) {
+	t.Parallel()
+	const text = `
+duration: 340 s
+cluster: {brokers: 4, controllers: 1, config: {min.insync.replicas: 2, offsets.topic.num.partitions: 1}}
+topics: [{name: t, partitions: 4, replication_factor: 3, assignment: %s}]
+producers: [{name: p, topic: t, rate: 20/s, record_size: 8 KB, %s}]
+faults:
+  - {at: 5 s, kind: broker_crash, target: broker 1, duration: 300 s}
+  - {at: 5 s, kind: broker_crash, target: broker 2, duration: 300 s}
+`
+	const (
+		allBelowMinISR  = "[[1, 2, 3], [2, 1, 4], [3, 1, 2], [4, 2, 1]]"
+		halfBelowMinISR = "[[1, 2, 3], [3, 1, 2], [3, 4, 1], [4, 3, 2]]"
+	)
+	for _, c := range []struct {
+		name, assignment, producer string
+		want                       float64
+	}{
+		{"all partitions", allBelowMinISR, "config: {retries: 0}", 6000},
+		{"half of them", halfBelowMinISR, "config: {retries: 0}", 3000},
+		// Each of its retries picks a partition again, so it fails only if all six attempts pick a failing one.
+		{"kafkajs, all partitions", allBelowMinISR, "client: kafkajs", 6000},
+		{"kafkajs, half of them", halfBelowMinISR, "client: kafkajs", 6000.0 / 64},
+	} {
+		checkBothModels(t, c.name, fmt.Sprintf(text, c.assignment, c.producer),
+			around(metricname.RecordsLostExpired, c.want, 600))
+	}
+}
+
 // The election takes 7 to 10 s. The default retries last 0.3 s, and those of the patient producer 15 s.
 func TestProducersKeepTheirOwnFailedSends(t *testing.T) {
 	t.Parallel()

@@ -31,6 +31,16 @@ func (o *Outcome) FailedSendsOf(producer int) FailedSends {
 	return FailedSends{}
 }
 
+// Outage returns the period in which writes stall or fail. Producers that give up quickly leave no record waiting, so
+// it can be much longer than ProduceStall.
+func (o *Outcome) Outage() TimeInterval {
+	outage := o.ProduceStall
+	for _, f := range o.failedSends {
+		outage.To = max(outage.To, f.Sent.To)
+	}
+	return outage
+}
+
 // failedSendsPerProducer returns the failed sends of each reduced producer once for each producer that it stands for.
 func (c *topicClients) failedSendsPerProducer(reduced []FailedSends) (all []FailedSends) {
 	for _, f := range reduced {

@@ -25,6 +25,7 @@ type partitionClass struct {
 	ackedRecordsSafeByStream []bool
 	// how much sooner each partition is in sync than the topic's slowest; may be nil
 	timesInSyncBeforeSlowest []time.Duration
+	othersInOutage           int // see countOthersInOutage
 }
 
 // classifyPartitions groups the partitions that an incident affects by how their replicas are

@@ -2,7 +2,6 @@ package incidents
 
 import (
 	"math"
-	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/flow/effects"
@@ -49,7 +48,7 @@ func (st *Stage) failureCutoff(topic int, at sim.Time, o *impact.Outcome) (cutof
 }
 
 // addFailedSends records the sends to a class of partitions that their producers give up.
-func (st *Stage) addFailedSends(at sim.Time, class *partitionClass, o *impact.Outcome, othersWritable time.Duration) {
+func (st *Stage) addFailedSends(at sim.Time, class *partitionClass, o *impact.Outcome, reroute partitionRerouteTimes) {
 	for _, p := range class.partitions {
 		topic, number := st.Cluster.TopicOf(p)
 		for _, i := range st.StreamIndexesByTopic[topic] {
@@ -62,14 +61,11 @@ func (st *Stage) addFailedSends(at sim.Time, class *partitionClass, o *impact.Ou
 			fraction := s.RecordFractionOfPartition(number)
 			picksAgain := spec.Keys.Count == 0 && !spec.Config.Idempotence &&
 				clientrules.ProducerOf(spec.Client).RetriesEachSend
-			if picksAgain && how == way.RetriesExhausted && class.placement[0] != 0 {
+			if picksAgain && how == way.RetriesExhausted {
 				// The sample has keys. Without them, a send fails only if each retry picks such a partition again.
-				fraction *= math.Pow(min(1, fraction*float64(len(class.partitions))), float64(spec.Config.Retries))
+				failing := fraction * float64(len(class.partitions)+class.othersInOutage)
+				fraction *= math.Pow(min(1, failing), float64(spec.Config.Retries))
 			}
-
-			// A producer that gives up quickly has no record waiting, so the outage can outlast the sampled stall.
-			outage := impact.TimeInterval{From: o.ProduceStall.From, To: max(o.ProduceStall.To, period.To.Sub(at))}
-			reroute := st.rerouteTimesFor(at, class, o, outage, othersWritable)
 			stall := effects.StreamStall{
 				Span:                  period,
 				StallsNewRecordsUntil: max(period.From, min(period.To, reroute.rerouteTimeFor(spec))),

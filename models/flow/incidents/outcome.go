@@ -36,7 +36,7 @@ func (st *Stage) applyIncidentOutcome(
 			cause: class.stallCause, keepsLeader: class.placement[0] == 0, outcome: o, incidentStart: at,
 		}
 		if stall == o.ProduceStall {
-			st.addFailedSends(at, class, o, othersWritable)
+			st.addFailedSends(at, class, o, st.rerouteTimesFor(at, class, o, o.Outage(), othersWritable))
 		}
 		for _, p := range class.partitions {
 			recovery.requests = st.pendingRequestsOf(p, at.Add(stall.From), recovery.keepsLeader, o.UnderMinISRTime > 0)

@@ -138,6 +138,12 @@ func (st *Stage) avoidanceOf(x effects.StreamStall, stalls []effects.StreamStall
 	sentBy := func(seconds float64) float64 { return evenRate * min(seconds, reaction.Seconds()) }
 	if p.Partitioner == scenario.DefaultPartitioner {
 		q := newStalledQueues(p, s, rate, stalledFraction)
+		if x.Kind == effects.FailsInClient { // Records leave the queue when their retries are used up.
+			q.timeoutSeconds = min(q.timeoutSeconds, clientrules.BackoffSeconds(p, p.Config.Retries))
+			if q.timeoutSeconds < minAvoidedStall.Seconds() {
+				return a
+			}
+		}
 		q.blockOthers(stalls, timespan.Span{From: x.From, To: until}, stalledFraction)
 		unblockedAt = x.From.Add(timespan.Scale(time.Second, q.blockedSeconds()))
 		sentBy = q.simulate(seconds, simulatedQueueCount(len(st.Streams)),
