@@ -171,7 +171,9 @@ func (b *builder) applyAutoscalers() {
 		}
 
 		g := &b.groups[k]
-		b.checkWatchedTopics(g, a)
+		if !b.checkWatchedTopics(g, a) {
+			continue
+		}
 		for _, watched := range a.Topics {
 			watched.Name = importer.ExplicitTopic
 			watched.Value = toName(watched.Value)

@@ -42,20 +42,36 @@ func (b *builder) checkTopicsAreDefined() {
 	}
 }
 
-// checkWatchedTopics reports the triggers of a ScaledObject whose topic is not among the known topics of its group.
-func (b *builder) checkWatchedTopics(g *client, a *inventory.Autoscaler) {
+// unreadTopics returns the topics of a ScaledObject's triggers that are not among the known topics of its group.
+func (c *client) unreadTopics(a *inventory.Autoscaler) []inventory.Property {
 	isUncertain := func(p inventory.Property) bool {
 		return importer.IsGuessedTopic(p) || inventory.IsTopicPattern(p.Value)
 	}
-	if g.application == nil || len(g.Topics) == 0 || slices.ContainsFunc(g.Topics, isUncertain) {
-		return
+	if c.application == nil || len(c.Topics) == 0 || slices.ContainsFunc(c.Topics, isUncertain) {
+		return nil
 	}
 
-	for _, watched := range a.Topics {
-		if !slices.ContainsFunc(g.Topics, func(p inventory.Property) bool { return p.Value == toName(watched.Value) }) {
-			text := fmt.Sprintf("the ScaledObject watches topic %s, but no consumer of group %s was found to read it",
-				toName(watched.Value), g.name)
-			b.lastingHazards = append(b.lastingHazards, inventory.Hazard{Location: watched.Location, Text: text})
-		}
+	return lists.Filter(a.Topics, func(watched inventory.Property) bool {
+		return !slices.ContainsFunc(
+			c.Topics,
+			func(p inventory.Property) bool { return p.Value == toName(watched.Value) },
+		)
+	})
+}
+
+// checkWatchedTopics reports whether a ScaledObject may see any lag of its group. It adds a hazard for each trigger that
+// probably sees none.
+func (b *builder) checkWatchedTopics(g *client, a *inventory.Autoscaler) bool {
+	const reason = "watches topic %s, but no consumer of group %s was found to read it"
+	unread := g.unreadTopics(a)
+	if len(unread) > 0 && len(unread) == len(a.Topics) {
+		b.skipAutoscaler(a, reason, toName(unread[0].Value), g.name)
+		return false
 	}
+
+	for _, watched := range unread {
+		text := fmt.Sprintf("the ScaledObject "+reason+"; the scenario assumes one", toName(watched.Value), g.name)
+		b.lastingHazards = append(b.lastingHazards, inventory.Hazard{Location: watched.Location, Text: text})
+	}
+	return true
 }
