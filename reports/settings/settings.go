@@ -162,7 +162,7 @@ func describeOrigin(e scenario.EffectiveSetting) string {
 	case kafkaconfig.NoEffectOnResults:
 		text += ", no effect"
 	}
-	return text
+	return text + render.PrefixIfAny("; ", e.Remark)
 }
 
 // formatValue formats a setting's value for a table column. It truncates long values and shows the

@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/formats/yamltree"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // collectOrigins records which values are guesses, and where the sizes of the setup are written.
@@ -19,18 +20,22 @@ func (s *resolver) collectOrigins() {
 			s.spec.Guesses = append(s.spec.Guesses, g.Guess)
 		}
 	}
-	add := func(owner, name string, value int, nodes ...*node) {
+	add := func(owner, name string, value int, nodes ...*node) *scenario.Size {
 		size := scenario.Size{Owner: owner, Name: name, Value: value}
 		if n := cmp.Or(nodes...); n != nil {
 			size.Source = scenario.Setting{Line: n.Line, ImportLocation: n.ImportedFrom}
 		}
 		s.spec.Sizes = append(s.spec.Sizes, size)
+		return &s.spec.Sizes[len(s.spec.Sizes)-1]
 	}
 	for i := range s.spec.Clusters {
 		c := &s.spec.Clusters[i]
 		f := &s.rawClusterAt(i).val
 		add(c.OverridePath(), "brokers", len(c.Brokers), f.brokerCount.node, f.brokerList.node)
-		add(c.OverridePath(), "controllers", c.Controllers, f.controllerCount.node, f.controllerList.node)
+		size := add(c.OverridePath(), "controllers", c.Controllers, f.controllerCount.node, f.controllerList.node)
+		if c.Controllers == 0 {
+			size.Remark = "the role is on " + format.Count(c.VoterCount(), "broker")
+		}
 		add(c.OverridePath(), "racks", len(c.NamedRacks()),
 			f.rackCount.node, f.rackNames.node, f.brokerList.node)
 	}
@@ -41,8 +46,11 @@ func (s *resolver) collectOrigins() {
 		add("topics."+t.Name, "replication_factor", t.ReplicationFactor, f.replicationFactor.node, f.assignment.node)
 	}
 	for i := range s.spec.Groups {
-		add("consumers."+s.spec.Groups[i].Name, "members", s.spec.Groups[i].Members,
-			s.file.consumers.val[i].val.memberCount.node)
+		g := &s.spec.Groups[i]
+		size := add("consumers."+g.Name, "members", g.Members, s.file.consumers.val[i].val.memberCount.node)
+		if g.Autoscaler != nil {
+			size.Remark = "only until it scales"
+		}
 	}
 }
 

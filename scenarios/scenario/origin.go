@@ -68,6 +68,7 @@ func (g Guess) Key() string {
 type Size struct {
 	Owner, Name string // the path of a cluster, topic or group, and the scenario key
 	Value       int
+	Remark      string  // what the value means, if its name does not tell
 	Source      Setting // only its position is set; the zero value stands for a default
 }
 
@@ -114,6 +115,7 @@ func (s *Spec) sourceInComment(number int) string {
 func (s *Spec) sizesOf(sizes []Size) (all []EffectiveSetting) {
 	for i := range sizes {
 		e := EffectiveSetting{Name: sizes[i].Name, Value: strconv.Itoa(sizes[i].Value), IsSize: true}
+		e.Remark = sizes[i].Remark
 		if source := &sizes[i].Source; source.Line == 0 {
 			e.DefaultSource = "kafkasim"
 		} else {

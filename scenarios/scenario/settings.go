@@ -22,6 +22,7 @@ type EffectiveSetting struct {
 	DefaultSource string
 	Status        kafkaconfig.SettingStatus
 	StatusReason  string // explains Status to the user; "" if the setting is modelled
+	Remark        string // see Size.Remark
 	IsSize        bool   // whether this is a scenario key such as brokers, and not a Kafka setting
 	Guess         Guess  // the zero value unless the value is a guess
 }
