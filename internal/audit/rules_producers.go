@@ -93,9 +93,8 @@ func (c client) addRetriesFinding(p *scenario.Producer, when string, failure inc
 	fix := "Set %s, and limit the wait with " + p.Vocabulary().Name(deliveryTimeoutSetting) + "."
 	if c.Library.HasOwnNames() && !c.IsModelled(deliveryTimeoutSetting) { // Only the count ends the retries.
 		advised = retriesLasting(p, max(advisedRetryTime, 2*c.in.cluster.Config.SessionTimeout))
-		fix = "Set %s, which retries for at least " + format.RoundedSeconds(
-			clientrules.BackoffSeconds(p, advised),
-		) + "."
+		seconds := clientrules.BackoffSeconds(p, advised)
+		fix = "Set %s, which retries for at least " + format.RoundedSeconds(seconds) + "."
 	}
 	if c.IsInOtherVersionsOnly(deliveryTimeoutSetting) {
 		fix = "Set %s. This version still drops a batch after " + c.OwnName("request.timeout.ms") +

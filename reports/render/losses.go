@@ -71,7 +71,7 @@ func (k *countKind) findingIn(set *result.Set, topics string) (f finding, found 
 
 	where := PrefixIfAny(" on ", topics)
 	f = finding{label: k.label, clause: k.clause("about ", m.Mean) + where, metrics: []string{k.metric}}
-	if isRare(set, m) {
+	if isRare(m) {
 		runs := fmt.Sprintf(" in %d of %d runs", countNonZeroRuns(m), set.Replications)
 		f.clause = k.clause("up to ", worstRunValue(m, false)) + where + runs
 	}
@@ -225,9 +225,8 @@ func lostRecords(set *result.Set, labels string) (lost float64) {
 }
 
 // isRare reports whether the mean of a count is not typical of any run.
-func isRare(set *result.Set, m *result.Metric) bool {
-	n := countNonZeroRuns(m)
-	return n > 0 && (2*n < set.Replications || m.Mean < 1)
+func isRare(m *result.Metric) bool {
+	return stats.IsRare(m.PerRunValues("value")) || (countNonZeroRuns(m) > 0 && m.Mean < 1)
 }
 
 // countNonZeroRuns returns the number of runs in which a metric is positive.

@@ -205,7 +205,7 @@ func countCell(set *result.Set, metric string) (text string, harm float64) {
 		return "", 0
 	case m.Mean == 0 && set.FindOmission(metric) != nil:
 		return "unknown", 0
-	case isRare(set, m):
+	case isRare(m):
 		return "up to " + formatCount(worstRunValue(m, false)), m.Mean
 	}
 	return formatCount(m.Mean), m.Mean

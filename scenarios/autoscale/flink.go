@@ -11,6 +11,7 @@ var flinkAutoscalerKind = Kind{
 	Name:             "flink",
 	SupportedMetrics: []string{"records_per_second"},
 	DefaultMetric:    "records_per_second",
+	TargetConfigKey:  "utilization_target",
 	UsesOffsets:      true,
 	ConfigKeys: []ConfigKey{
 		newConfigKey("catch_up", DurationValue, "time within which a backlog should be cleared", "30 min"),

@@ -15,7 +15,7 @@ type Kind struct {
 	Name                  string
 	SupportedMetrics      []string // names of the metrics that this kind of autoscaler can track; nil if it uses none
 	DefaultMetric         string   // metric tracked by default; "" if the scenario must name a metric
-	TargetConfigKey       string   // configuration key that holds the per-member target value; "" if there is none
+	TargetConfigKey       string   // configuration key that holds the target value; "" if there is none
 	ScalesToZeroByDefault bool     // whether the default minimum group size is 0 instead of 1
 	DefaultMaxMembers     int      // default maximum group size; 0 if the scenario must set one
 	// whether the autoscaler scales through a Kubernetes HPA, and so accepts a behavior block and additional metrics
@@ -42,6 +42,16 @@ func FindKind(name string) (Kind, bool) {
 	return Kinds[i], true
 }
 
+// TargetUnit returns what follows the number of a target for a metric, such as "/s". It is "" for a fraction, such as
+// the utilization that Flink aims at.
+func (k Kind) TargetUnit(metric string) string {
+	isFraction := func(c ConfigKey) bool { return c.Name == k.TargetConfigKey && c.Type == FractionValue }
+	if slices.ContainsFunc(k.ConfigKeys, isFraction) {
+		return ""
+	}
+	return map[string]string{"records_per_second": "/s", "lag_time": "s"}[metric]
+}
+
 // kind returns the Kind of the configured autoscaler. It panics if the kind is unknown, so that a
 // misconfigured autoscaler does not silently do nothing.
 func (c *Config) kind() Kind {
@@ -53,7 +63,7 @@ func (c *Config) kind() Kind {
 }
 
 // TargetKeyAndValue returns the name and the value of the configuration key that holds the
-// autoscaler's per-member target. The value is 0 if the autoscaler has no target.
+// autoscaler's target. The value is 0 if the autoscaler has no target.
 func (c *Config) TargetKeyAndValue() (key string, value float64) {
 	key = c.kind().TargetConfigKey
 	if key == "target" {

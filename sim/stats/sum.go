@@ -20,3 +20,9 @@ func CountFunc[T any](items []T, matches func(T) bool) (count int) {
 	}
 	return count
 }
+
+// IsRare reports whether some values are above 0, but fewer than half of them. Their mean is then typical of none.
+func IsRare(values []float64) bool {
+	positive := CountFunc(values, func(v float64) bool { return v > 0 })
+	return positive > 0 && 2*positive < len(values)
+}

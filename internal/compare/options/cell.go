@@ -36,12 +36,6 @@ func (c *Cell) addPerRun(values []float64) {
 	}
 }
 
-// isRare reports whether the figure is above 0 only in a minority of the runs.
-func (c *Cell) isRare() bool {
-	affected := stats.CountFunc(c.perRun, func(v float64) bool { return v > 0 })
-	return affected > 0 && 2*affected < len(c.perRun)
-}
-
 // format rounds a cell as the report of its own result does.
 func (c *Column) format(x *Cell) string {
 	const minShownCount = 0.001
@@ -67,7 +61,7 @@ func (c *Column) format(x *Cell) string {
 		return "almost 0"
 	case isCount && x.Value > 0 && x.Value < 1:
 		return format.Significant(x.Value, 2) + " on average"
-	case isCount && x.isRare() && !c.IsObjective: // The report of its own result has the highest run instead.
+	case isCount && stats.IsRare(x.perRun) && !c.IsObjective: // The report of its own result has the highest run instead.
 		return format.ApproximateQuantity(x.Value, "records") + " on average"
 	case c.Unit == "" && x.Value >= 1: // The mean of a count over the runs can have a fraction.
 		return format.WholeNumber(x.Value)

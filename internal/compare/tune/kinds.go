@@ -29,8 +29,6 @@ const (
 	onLag, onRate, onCPU = "lag", "records_per_second", "cpu"
 )
 
-const flink = "flink"
-
 // A kind is one way to size the group.
 type kind struct {
 	autoscaler, metric string
@@ -68,6 +66,14 @@ func (k *kind) name() string {
 	return strings.ReplaceAll(k.metric, "_", "-") + "-based"
 }
 
+func (k *kind) definition() autoscale.Kind {
+	definition, _ := autoscale.FindKind(k.autoscaler)
+	return definition
+}
+
+// targetsRate reports whether the target is in records per second.
+func (k *kind) targetsRate() bool { return k.definition().TargetUnit(k.metric) == "/s" }
+
 func (k *kind) scalesOnLag() bool { return strings.Contains(k.metric, onLag) }
 
 func (k *kind) hasKafkaTrigger() bool { return k.autoscaler == keda && k.metric == onLag }
@@ -75,7 +81,7 @@ func (k *kind) hasKafkaTrigger() bool { return k.autoscaler == keda && k.metric 
 // assumesCPUTime reports whether a kind needs the processing time to be CPU time, which today's file does not confirm.
 func (k *kind) assumesCPUTime() bool { return k.metric == onCPU && !k.isTodays }
 
-func (k *kind) usesHPA() bool { return k.autoscaler == keda || k.autoscaler == hpa }
+func (k *kind) usesHPA() bool { return k.definition().UsesHPA }
 
 // A space holds what is needed to list and apply the settings of a group.
 type space struct {
@@ -199,7 +205,7 @@ func (s *space) targets(k *kind, delay float64) []float64 {
 		capacity = s.group.MaxCPUMetric()
 	case k.metric == onCPU:
 		capacity = float64(processing.Time) / float64(processing.TotalTimePerRecord())
-	case k.autoscaler == flink: // Its target is a utilization.
+	case !k.targetsRate(): // Flink's target is a utilization.
 		capacity = 1
 	}
 	return geometric(leastLoad*capacity, mostLoad*capacity, loadStep)
@@ -230,11 +236,9 @@ func (x setting) fields() (all [parameterCount]field) {
 	all[minimum] = field{"min", format.Decimal(x.values[minimum])}
 	all[maximum] = field{"max", format.Decimal(x.values[maximum])}
 
-	if info, _ := autoscale.FindKind(x.kind.autoscaler); info.TargetConfigKey != "" {
-		unit := map[string]string{onRate: "/s", "lag_time": "s"}[x.kind.metric]
-		all[target] = field{info.TargetConfigKey, format.DecimalToSixPlaces(x.values[target]) + unit}
-	} else if x.kind.autoscaler == flink {
-		all[target] = field{"utilization_target", format.DecimalToSixPlaces(x.values[target])}
+	if info := x.kind.definition(); info.TargetConfigKey != "" {
+		number := format.DecimalToSixPlaces(x.values[target])
+		all[target] = field{info.TargetConfigKey, number + info.TargetUnit(x.kind.metric)}
 	}
 	if x.kind.usesHPA() {
 		all[window] = field{"scale_down_stabilization_window", format.Decimal(x.values[window]) + "s"}

@@ -168,7 +168,7 @@ func (s *search) changes(t *trial) []Change {
 	for i, f := range x.fields() {
 		c := Change{}
 		c.Field, c.To = x.manifestField(i)
-		if i == target && x.kind.metric == onRate && x.kind.autoscaler != flink {
+		if i == target && x.kind.targetsRate() {
 			c.unit = "records/s per pod"
 		}
 		if x.kind.isTodays {

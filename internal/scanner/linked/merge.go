@@ -113,8 +113,12 @@ func (m *merger) merge(path string, own, found entry, imported *node) entry {
 
 	switch {
 	case theirs == nil, isGuess && source == "":
+		basis := "no such setting"
+		if isGuess {
+			basis = "an unknown value"
+		}
 		if strings.HasPrefix(path, "cluster.") { // A number of racks is void once the manifest drops rack awareness.
-			m.addBasis(path, own.Value, map[bool]string{true: "an unknown value", false: "no such setting"}[isGuess])
+			m.addBasis(path, own.Value, basis)
 		}
 	case isGuess, isOverride:
 		m.addBasis(path, own.Value, formatFlow(theirs))

@@ -277,20 +277,9 @@ func autoscalerLimitSettings() []setting {
 	}
 }
 
-// flinkTargetKey is the utilization of a whole job, so it does not have the unit of the autoscaler's metric.
-const flinkTargetKey = "utilization_target"
-
-// autoscalerTargetKey returns the key and value of an autoscaler's target. The value is 0 if it has none.
-func autoscalerTargetKey(t *target) (key string, value float64) {
-	a := t.group.Autoscaler
-	if value, found := a.Parameters[flinkTargetKey]; found {
-		return flinkTargetKey, value
-	}
-	return a.TargetKeyAndValue()
-}
-
+// autoscalerTarget returns 0 if the autoscaler has no target.
 func autoscalerTarget(t *target) float64 {
-	_, value := autoscalerTargetKey(t)
+	_, value := t.group.Autoscaler.TargetKeyAndValue()
 	return value
 }
 
@@ -331,13 +320,10 @@ func lowerTargets(t *target, from float64, u valueUnit) []value {
 // setAutoscalerTarget writes a target in the unit of its metric. A threshold for scaling down keeps its proportion.
 func setAutoscalerTarget(t *target, v value) overrides {
 	a := t.group.Autoscaler
-	key, from := autoscalerTargetKey(t)
-	suffix := ""
-	if key != flinkTargetKey {
-		suffix = map[string]string{"records_per_second": "/s", "lag_time": "s"}[a.Metric]
-	}
+	key, from := a.TargetKeyAndValue()
+	kind, _ := autoscale.FindKind(a.Kind)
 	set := func(key string, n float64) scenario.Override {
-		return t.set("autoscaler."+key, count.write(value{number: n})+suffix)
+		return t.set("autoscaler."+key, count.write(value{number: n})+kind.TargetUnit(a.Metric))
 	}
 
 	all := overrides{set(key, v.number)}
