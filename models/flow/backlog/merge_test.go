@@ -33,3 +33,26 @@ func TestMergeOldRangesKeepsRecordsAndTheirAge(t *testing.T) {
 		}
 	}
 }
+
+// Each round of a rebalance loop puts one redelivered record in front, and adds two new ones after a short gap.
+func TestMergeOldKeepsBacklogOfRebalanceLoopShort(t *testing.T) {
+	const rounds, round, gap = 5000, 2 * time.Second, 100 * time.Millisecond
+	ranges := make([]Range, 2*rounds)
+	for i := range rounds {
+		from := sim.Time(time.Duration(i) * round)
+		ranges[rounds-1-i] = Range{Count: 1, From: from, To: from.Add(round), Redelivered: true}
+		ranges[rounds+i] = Range{Count: 2, From: from.Add(gap), To: from.Add(round)}
+	}
+	now := sim.Time(rounds * round)
+
+	var q Queue
+	q.SetRanges(MergeOld(ranges, now))
+
+	if q.Count() != 3*rounds || len(q.Ranges()) > maxUnmergedRanges {
+		t.Errorf("got %g records in %d ranges, want %d in at most %d",
+			q.Count(), len(q.Ranges()), 3*rounds, maxUnmergedRanges)
+	}
+	if want := (Range{Count: rounds, To: now, Redelivered: true}); q.Ranges()[0] != want {
+		t.Errorf("the first range is %+v, want %+v", q.Ranges()[0], want)
+	}
+}
