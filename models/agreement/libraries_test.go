@@ -112,6 +112,19 @@ faults:
 	}
 }
 
+// A third of the 3,150 records of the pause go to its leader. A third of those do so again in their retry, and fewer
+// once its successor is known. The partitions that only wait for a follower do not count, or all 1,050 would fail.
+func TestKafkaJSRetryLeavesPausedLeader(t *testing.T) {
+	t.Parallel()
+	checkBothModels(t, "pause", `
+duration: 60 s
+cluster: {brokers: 3, controllers: 1, config: {offsets.topic.num.partitions: 1}}
+topics: [{name: t, partitions: 3, replication_factor: 3, assignment: [[1, 2, 3], [2, 3, 1], [3, 1, 2]]}]
+producers: [{name: p, topic: t, client: kafkajs, rate: 70/s, record_size: 200 B, config: {retry.retries: 1}}]
+faults: [{at: 2 s, kind: broker_pause, target: broker 1, duration: 45 s}]
+`, bound{metricname.RecordsLostExpired, 1, 350})
+}
+
 // The election takes 7 to 10 s. The default retries last 0.3 s, and those of the patient producer 15 s.
 func TestProducersKeepTheirOwnFailedSends(t *testing.T) {
 	t.Parallel()

@@ -34,7 +34,7 @@ func (s *resolver) collectOrigins() {
 		add(c.OverridePath(), "brokers", len(c.Brokers), f.brokerCount.node, f.brokerList.node)
 		size := add(c.OverridePath(), "controllers", c.Controllers, f.controllerCount.node, f.controllerList.node)
 		if c.Controllers == 0 {
-			size.Remark = "the role is on " + format.Count(c.VoterCount(), "broker")
+			size.Remark = "the controllers run on " + format.Count(c.VoterCount(), "broker")
 		}
 		add(c.OverridePath(), "racks", len(c.NamedRacks()),
 			f.rackCount.node, f.rackNames.node, f.brokerList.node)
@@ -49,7 +49,7 @@ func (s *resolver) collectOrigins() {
 		g := &s.spec.Groups[i]
 		size := add("consumers."+g.Name, "members", g.Members, s.file.consumers.val[i].val.memberCount.node)
 		if g.Autoscaler != nil {
-			size.Remark = "only until it scales"
+			size.Remark = "initial size of an autoscaled group"
 		}
 	}
 }

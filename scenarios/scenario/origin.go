@@ -68,7 +68,7 @@ func (g Guess) Key() string {
 type Size struct {
 	Owner, Name string // the path of a cluster, topic or group, and the scenario key
 	Value       int
-	Remark      string  // what the value means, if its name does not tell
+	Remark      string  // explains a value whose name is ambiguous
 	Source      Setting // only its position is set; the zero value stands for a default
 }
 

@@ -64,13 +64,14 @@ func (c *client) unreadTopics(a *inventory.Autoscaler) []inventory.Property {
 func (b *builder) checkWatchedTopics(g *client, a *inventory.Autoscaler) bool {
 	const reason = "watches topic %s, but no consumer of group %s was found to read it"
 	unread := g.unreadTopics(a)
-	if len(unread) > 0 && len(unread) == len(a.Topics) {
+	if len(unread) > 0 && len(unread) == len(a.Topics) && !a.HasUnnamedTopic {
 		b.skipAutoscaler(a, reason, toName(unread[0].Value), g.name)
 		return false
 	}
 
 	for _, watched := range unread {
-		text := fmt.Sprintf("the ScaledObject "+reason+"; the scenario assumes one", toName(watched.Value), g.name)
+		text := "the ScaledObject " + fmt.Sprintf(reason, toName(watched.Value), g.name)
+		text += "; the scenario assumes that the group reads it"
 		b.lastingHazards = append(b.lastingHazards, inventory.Hazard{Location: watched.Location, Text: text})
 	}
 	return true

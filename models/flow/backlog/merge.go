@@ -7,6 +7,7 @@ import (
 )
 
 // AgeResolution is the precision of record ages: merging changes an age by less than 1/AgeResolution of it.
+// Repeated redeliveries keep only the age of their oldest record.
 const AgeResolution = 40
 
 // maxUnmergedRanges is the length up to which a backlog is not merged.
@@ -57,5 +58,5 @@ func canMerge(a, b *Range, now sim.Time) bool {
 // isRewoundAgain reports whether a is a later redelivery that was put in front of b. A consumer reads both in the order
 // of their offsets, so they form one range. A group that rebalances without end would otherwise collect thousands.
 func isRewoundAgain(a, b *Range) bool {
-	return a.Partition == b.Partition && a.Redelivered && b.Redelivered && b.From < a.To
+	return a.Partition == b.Partition && a.Redelivered && b.Redelivered && a.Way == b.Way && b.From < a.To
 }

@@ -25,7 +25,15 @@ type partitionClass struct {
 	ackedRecordsSafeByStream []bool
 	// how much sooner each partition is in sync than the topic's slowest; may be nil
 	timesInSyncBeforeSlowest []time.Duration
-	othersInOutage           int // see countOthersInOutage
+	// all classes of the topic in the same incident, including this one; nil for a reassignment
+	siblings []classOutcome
+}
+
+// A classOutcome is the outcome of a class with the number of its partitions.
+type classOutcome struct {
+	*impact.Outcome
+
+	partitionCount int
 }
 
 // classifyPartitions groups the partitions that an incident affects by how their replicas are

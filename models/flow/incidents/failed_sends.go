@@ -47,6 +47,23 @@ func (st *Stage) failureCutoff(topic int, at sim.Time, o *impact.Outcome) (cutof
 	return cutoff
 }
 
+// countFailingPartitions returns to how many partitions a stream's sends fail in the middle of a class's failure period.
+func (st *Stage) countFailingPartitions(
+	s *recordstream.Stream,
+	at sim.Time,
+	class *partitionClass,
+	period timespan.Span,
+) int {
+	middle := period.From + (period.To-period.From)/2
+	count := 0
+	for _, sibling := range class.siblings {
+		if failed, _ := st.failurePeriod(s, at, sibling.Outcome); failed.Contains(middle) {
+			count += sibling.partitionCount
+		}
+	}
+	return max(count, len(class.partitions))
+}
+
 // addFailedSends records the sends to a class of partitions that their producers give up.
 func (st *Stage) addFailedSends(at sim.Time, class *partitionClass, o *impact.Outcome, reroute partitionRerouteTimes) {
 	for _, p := range class.partitions {
@@ -63,7 +80,7 @@ func (st *Stage) addFailedSends(at sim.Time, class *partitionClass, o *impact.Ou
 				clientrules.ProducerOf(spec.Client).RetriesEachSend
 			if picksAgain && how == way.RetriesExhausted {
 				// The sample has keys. Without them, a send fails only if each retry picks such a partition again.
-				failing := fraction * float64(len(class.partitions)+class.othersInOutage)
+				failing := fraction * float64(st.countFailingPartitions(s, at, class, period))
 				fraction *= math.Pow(min(1, failing), float64(spec.Config.Retries))
 			}
 			stall := effects.StreamStall{

@@ -36,6 +36,12 @@ type stallAvoidance struct {
 	leaderlessMultiple float64 // from the end of that period until the end of the stall
 }
 
+// An avoidanceKey identifies the stalls of a stream that are avoided alike.
+type avoidanceKey struct {
+	joining timespan.Span
+	kind    effects.StallKind
+}
+
 // minAvoidedStall is the shortest write stall that partitioners are taken to react to.
 const minAvoidedStall = time.Second
 
@@ -55,16 +61,16 @@ func (st *Stage) avoidStalledPartitions(first, sharedCount int) {
 			continue
 		}
 		stalled := map[int][]recordstream.RateMultiple{}
-		avoidances := map[timespan.Span]stallAvoidance{}
+		avoidances := map[avoidanceKey]stallAvoidance{}
 		for i, x := range stalls {
 			joining := timespan.Span{From: x.From, To: x.StallsNewRecordsUntil}
 			if x.StreamIndex != stream || joining.To.Sub(joining.From) < minAvoidedStall {
 				continue
 			}
-			a, isKnown := avoidances[joining]
+			a, isKnown := avoidances[avoidanceKey{joining, x.Kind}]
 			if !isKnown {
 				a = st.avoidanceOf(x, stalls)
-				avoidances[joining] = a
+				avoidances[avoidanceKey{joining, x.Kind}] = a
 			}
 			multiples := st.splitAvoidedStall(first+i, &a)
 			if i < sharedCount && x.RecordFraction > 0 {

@@ -155,10 +155,14 @@ func (st *Stage) applyIncidentToTopic(x *incident, t *topicSample, countsFencing
 		return err
 	}
 	st.limitFlushes(t, outcomes)
+	siblings := make([]classOutcome, len(classes))
+	for i := range siblings {
+		siblings[i] = classOutcome{&outcomes[i], len(classes[i].partitions)}
+	}
 	for i := range outcomes {
 		st.ChargeWork(1+len(classes[i].partitions), workPerAffectedPartition)
 		x.adjustOutcome(&st.Cluster, classes[i].partitions, &outcomes[i])
-		classes[i].othersInOutage = countOthersInOutage(classes, outcomes, i)
+		classes[i].siblings = siblings
 		st.applyIncidentOutcome(at, &classes[i], &outcomes[i], st.timeUntilOthersWritable(classes, outcomes, i), draw)
 		st.addIncidentReplicaStalls(x, &classes[i], t.replicaCounts, &outcomes[i])
 		st.blockReadsUntilRunEnds(x, &classes[i], outcomes[i].ProduceStall)
@@ -236,18 +240,6 @@ func (st *Stage) timeUntilOthersWritable(classes []partitionClass, outcomes []im
 		return 0
 	}
 	return soonest
-}
-
-// countOthersInOutage returns how many partitions outside classes[one] accept no writes in the middle of its outage.
-func countOthersInOutage(classes []partitionClass, outcomes []impact.Outcome, one int) (count int) {
-	own := outcomes[one].Outage()
-	middle := own.From + (own.To-own.From)/2
-	for i := range classes {
-		if other := outcomes[i].Outage(); i != one && other.From <= middle && middle < other.To {
-			count += len(classes[i].partitions)
-		}
-	}
-	return count
 }
 
 // createdPartitionCount returns how many partitions a topic has at the time to which the cluster is

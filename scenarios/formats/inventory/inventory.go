@@ -228,9 +228,11 @@ type Application struct {
 
 // An Autoscaler is a KEDA ScaledObject for a consumer group.
 type Autoscaler struct {
-	Group    string
-	Topics   []Property // those that the triggers of the group name
-	Workload string     // the name in scaleTargetRef
+	Group  string
+	Topics []Property // those that the triggers of the group name
+	// HasUnnamedTopic is true if another trigger of the group has no literal topic, so that it may watch any.
+	HasUnnamedTopic bool
+	Workload        string // the name in scaleTargetRef
 	configfile.Location
 	// Settings holds the keys of a scenario's autoscaler, if the resource is the output of a deployment tool.
 	Settings []Property

@@ -136,15 +136,18 @@ func (r *reader) importScaledObject(n *yamltree.Node) {
 	}
 
 	a := Autoscaler{
-		targets[0].Group,
-		nil,
-		scaleTargetOf(n),
-		n.Location(),
-		r.renderedAutoscalerSettings(n),
-		findPauses(n),
+		Group:    targets[0].Group,
+		Workload: scaleTargetOf(n),
+		Location: n.Location(),
+		Settings: r.renderedAutoscalerSettings(n),
+		Hazards:  findPauses(n),
 	}
 	for _, t := range targets {
-		if topic := configfile.ValueAt(t.Topic); t.Group == a.Group && topic.Value != "" {
+		switch topic := configfile.ValueAt(t.Topic); {
+		case t.Group != a.Group:
+		case topic.Value == "":
+			a.HasUnnamedTopic = true
+		default:
 			a.Topics = append(a.Topics, topic)
 		}
 	}
