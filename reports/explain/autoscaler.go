@@ -258,7 +258,11 @@ func (s situation) describeScaling() string {
 	if s.group.UsesWarmupReplicas() {
 		return "a consumer that the autoscaler adds gets partitions only after it has warmed up their state"
 	}
-	if x.hasShrunk && x.smallest*s.group.ConsumersPerPod() == s.wait.Load.Consumers {
+	shrinksToLoad := func(d result.Decision) bool { // The wait can outlast the growth of its backlog.
+		return d.Group == s.group.Name && d.At >= from-flappingWindow && d.At <= end && d.To < d.From &&
+			d.To*s.group.ConsumersPerPod() == s.wait.Load.Consumers
+	}
+	if x.hasShrunk && slices.ContainsFunc(s.set.DecisionsInRunOf(s.wait), shrinksToLoad) {
 		return "the autoscaler had scaled the group down to that size"
 	}
 	if x.hasShrunk {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -34,6 +35,20 @@ func (ev *objectiveEvaluator) findGuesses() (all []limitation) {
 		all = append(all, guessedLag("only with guesses", guessedLoad))
 	case isInvented && (isLag(name) || ev.isDurableOnlyByReads(name)):
 		add(reason)
+	default:
+		all = append(all, ev.findGuessedSizes()...)
+	}
+	return all
+}
+
+// findGuessedSizes returns a limitation for each group that an objective on lag covers, and whose size is a guess.
+func (ev *objectiveEvaluator) findGuessedSizes() (all []limitation) {
+	spec := ev.trafficCoverage.spec
+	for _, i := range ev.coveredGroups() {
+		if g, isGuess := spec.FindGuess("consumers." + spec.Groups[i].Name + ".members"); isGuess {
+			reason := "only with a guess. " + AdviseOnGuesses([]scenario.LoadGuess{{Path: g.Path}})
+			all = append(all, limitation{status: guessed, reason: reason})
+		}
 	}
 	return all
 }

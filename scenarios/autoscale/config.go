@@ -70,6 +70,10 @@ func (c *Config) MostPodsAtLag(records float64) int {
 
 	target := c.Target
 	if c.Kind == "keda" {
+		activates := func(t Trigger) bool { return records > t.ActivationThreshold }
+		if c.Min == 0 && records > 0 && !slices.ContainsFunc(c.EffectiveTriggers(), activates) {
+			return 0
+		}
 		target = slices.Min(lists.Map(c.EffectiveTriggers(), func(t Trigger) float64 { return t.LagThreshold }))
 	}
 	pods := max(1, math.Ceil(records/target))

@@ -351,7 +351,7 @@ func (m *manifestImport) translateNodePools(declared []strimzi.NodePool, kafka *
 
 	if m.scenarioNode.Use("racks") != nil ||
 		!slices.ContainsFunc(pools, func(p placedNodePool) bool { return p.IsBroker && len(p.racks) > 0 }) {
-		m.setRackCount(pools, kafka.Use("spec", "kafka", "rack"))
+		m.setRackCount(pools, strimzi.ZoneAwareness(kafka))
 	}
 	if len(pools) == 0 {
 		return

@@ -178,13 +178,27 @@ func measureAutoscalers(spec, named *scenario.Spec, load *sizing.KnownLoad) (all
 		// arrive one limit later, and wait for another.
 		seconds := float64(2*objective.Value) + g.CommitInterval().Seconds()
 		if most := g.Autoscaler.MostPodsAtLag(load.Groups[i].PeakRate * seconds); most < g.Autoscaler.Max {
+			if most == 0 {
+				name := "group " + named.Groups[i].Name
+				all = append(all, measure{
+					name:       "the activation of " + name,
+					value:      1,
+					isExceeded: true,
+					message: fmt.Sprintf(
+						"the activation threshold of %s is too high: KEDA starts no pod before the lag misses %s",
+						name,
+						objective.Expression,
+					),
+				})
+				continue
+			}
 			g.Autoscaler = new(*g.Autoscaler)
 			g.Autoscaler.Max = most
 			objectives[i] = objective
 		}
 	}
 	if len(objectives) == 0 {
-		return nil
+		return all
 	}
 
 	for i, l := range sizing.FindKnownLoad(&capped).Groups {
@@ -194,9 +208,14 @@ func measureAutoscalers(spec, named *scenario.Spec, load *sizing.KnownLoad) (all
 				name:       "the autoscaler of " + name,
 				value:      l.Limit.Used,
 				isExceeded: l.DailyMean > 1 || l.PeakLag.Seconds() > objective.Value,
-				message: fmt.Sprintf("the lag target of %s is too high: until it misses %s, the group has at most "+
-					"%s, and its peak needs %s of that capacity", name, objective.Expression,
-					format.Count(capped.Groups[i].MaxPods(), "pod"), format.WholePercent(l.Limit.Used)),
+				message: fmt.Sprintf(
+					"the lag target of %s is too high: before the lag misses %s, the group grows to at most "+
+						"%s, and its peak needs %s of their capacity",
+					name,
+					objective.Expression,
+					format.Count(capped.Groups[i].MaxPods(), "pod"),
+					format.WholePercent(l.Limit.Used),
+				),
 			})
 		}
 	}

@@ -209,10 +209,13 @@ func (b *builder) addNeeds(spec *scenario.Spec) bool {
 }
 
 func connectsToKafka(a inventory.Application) bool {
-	return slices.ContainsFunc(a.Properties, func(p inventory.Property) bool {
-		return (strings.Contains(strings.ToLower(p.Name), "bootstrap") &&
-			strings.HasSuffix(strings.ToLower(p.Name), "servers")) || strings.HasSuffix(p.Name, "metadata.broker.list")
-	})
+	return slices.ContainsFunc(a.Properties, isBootstrapSetting)
+}
+
+func isBootstrapSetting(p inventory.Property) bool {
+	name := strings.ToLower(p.Name)
+	return (strings.Contains(name, "bootstrap") && strings.HasSuffix(name, "servers")) ||
+		strings.HasSuffix(p.Name, "metadata.broker.list")
 }
 
 // collectWarnings adds the scenario's warnings about its input to the notes.

@@ -13,7 +13,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/sim/format"
-	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 // This file decides which consumers form a group, and which workloads run a client.
@@ -151,65 +150,6 @@ func (c *client) countPods(
 		pods.Value = strconv.Itoa(total)
 	}
 	return pods, doubt
-}
-
-// applyAutoscalers gives each group the ScaledObject that watches its lag and scales its workload. It adds the
-// groups whose application is not among the files.
-func (b *builder) applyAutoscalers() {
-	for i := range b.found.Autoscalers {
-		a := &b.found.Autoscalers[i]
-		k := slices.IndexFunc(b.groups, func(g client) bool { return g.name == a.Group })
-		if k < 0 {
-			if own := b.findUnwatchedGroup(a); own != nil {
-				b.skipAutoscaler(a, "watches group %s, but %s runs group %s", a.Group, a.Workload, own.name)
-				continue
-			}
-			k = len(b.groups)
-			b.groups = b.addClient(b.groups, "consumers.", client{
-				name: a.Group, Location: a.Location,
-			})
-		}
-
-		g := &b.groups[k]
-		if !b.checkWatchedTopics(g, a) {
-			continue
-		}
-		for _, watched := range a.Topics {
-			watched.Name = importer.ExplicitTopic
-			watched.Value = toName(watched.Value)
-			g.Topics = slices.DeleteFunc(mergeTopics(g.Topics, []inventory.Property{watched}), importer.IsGuessedTopic)
-		}
-		if !g.hasWorkload() || a.Workload == "" || g.runsIn(a.Workload) {
-			g.autoscaler = cmp.Or(g.autoscaler, a)
-			continue
-		}
-		b.skipAutoscaler(a, "watches group %s, but scales %s, which does not run that group", a.Group, a.Workload)
-	}
-}
-
-// findUnwatchedGroup returns a group that a ScaledObject probably should watch, or nil. It runs in the scaled workload
-// and reads a watched topic, but no ScaledObject names its ID.
-func (b *builder) findUnwatchedGroup(a *inventory.Autoscaler) *client {
-	mayBeWatched := func(g client) bool { return g.isNamedAfterApplication && g.runsIn(a.Workload) }
-	if strings.Contains(a.Group, "${") || slices.ContainsFunc(b.groups, mayBeWatched) { // An ID is not known.
-		return nil
-	}
-
-	isWatchedTopic := func(p inventory.Property) bool {
-		return slices.ContainsFunc(a.Topics, func(t inventory.Property) bool { return toName(t.Value) == p.Value })
-	}
-	return lists.FindRef(b.groups, func(g client) bool {
-		watchesGroup := func(other inventory.Autoscaler) bool { return other.Group == g.name }
-		return g.runsIn(a.Workload) && !slices.ContainsFunc(b.found.Autoscalers, watchesGroup) &&
-			(len(a.Topics) == 0 || slices.ContainsFunc(g.Topics, isWatchedTopic))
-	})
-}
-
-// skipAutoscaler reports why a ScaledObject cannot scale its workload by that workload's lag.
-func (b *builder) skipAutoscaler(a *inventory.Autoscaler, reason string, args ...any) {
-	text := "the ScaledObject " + fmt.Sprintf(reason, args...) + "; it is not simulated"
-	b.addNotes(inventory.Note{Location: a.Location, Text: text, NeedsAction: true})
-	b.lastingHazards = append(b.lastingHazards, inventory.Hazard{Location: a.Location, Text: text})
 }
 
 // dropUnknownGroups removes the consumers with neither a known ID nor a topic from a day that has other groups.

@@ -89,8 +89,8 @@ func (f *File) FindNewDoubts(before Earlier, now *scenario.Spec) (all []Doubt) {
 		given, was, _ := strings.Cut(old, basisSeparator)
 		bases := listComments(now.Text, basisComment+given+basisSeparator)
 		if len(bases) > 0 && !slices.Contains(bases, was) {
-			message := fmt.Sprintf("%s may be out of date, because the repository now has %s instead of %s. "+
-				"Correct it, or confirm it with --update-baseline", given, bases[0], was)
+			message := fmt.Sprintf("%s may be out of date, because the repository had %s for it, and now has %s. "+
+				"Correct it, or confirm it with --update-baseline", given, was, bases[0])
 			all = append(all, Doubt{Message: message, Effect: WithholdsPass})
 		}
 	}

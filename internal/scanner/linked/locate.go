@@ -12,6 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/formats/yamltree"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/lists"
 	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
@@ -57,7 +58,8 @@ func (f *File) Parse(whole []byte, o parse.Options) (*scenario.Spec, []scenario.
 
 	spec.Unsupported = f.relocate(whole, spec.Unsupported)
 	spec.Warnings = f.relocate(whole, spec.Warnings)
-	for _, note := range listComments(spec.Text, unreadComment) {
+	prefixes := []string{invalidComment, hazardComment, unreadComment}
+	for _, note := range lists.FlatMap(prefixes, func(prefix string) []string { return listComments(spec.Text, prefix) }) {
 		spec.Warnings = append(spec.Warnings, scenario.Problem{
 			Kind: diag.SettingIgnored, File: f.name, Line: f.key.Line, Column: f.key.Column, Message: note, Doubt: true,
 		})

@@ -233,10 +233,12 @@ type Autoscaler struct {
 	// HasUnnamedTopic is true if another trigger of the group has no literal topic, so that it may watch any.
 	HasUnnamedTopic bool
 	Workload        string // the name in scaleTargetRef
+	Namespace       string // "" if the definition has none
+	Servers         string // the bootstrapServers of its first trigger, if it states them
+	Pause           string // the annotation that keeps it from adding pods, with its value, or ""
 	configfile.Location
 	// Settings holds the keys of a scenario's autoscaler, if the resource is the output of a deployment tool.
 	Settings []Property
-	Hazards  []Hazard
 }
 
 // A Hazard is a line that may do harm which a scenario does not show.

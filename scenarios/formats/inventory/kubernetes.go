@@ -136,11 +136,13 @@ func (r *reader) importScaledObject(n *yamltree.Node) {
 	}
 
 	a := Autoscaler{
-		Group:    targets[0].Group,
-		Workload: scaleTargetOf(n),
-		Location: n.Location(),
-		Settings: r.renderedAutoscalerSettings(n),
-		Hazards:  findPauses(n),
+		Group:     targets[0].Group,
+		Workload:  scaleTargetOf(n),
+		Location:  n.Location(),
+		Settings:  r.renderedAutoscalerSettings(n),
+		Namespace: n.TextAt("metadata", "namespace"),
+		Servers:   targets[0].Servers,
+		Pause:     findPause(n),
 	}
 	for _, t := range targets {
 		switch topic := configfile.ValueAt(t.Topic); {
@@ -154,15 +156,16 @@ func (r *reader) importScaledObject(n *yamltree.Node) {
 	r.Autoscalers = append(r.Autoscalers, a)
 }
 
-// findPauses returns the annotations that stop a ScaledObject from scaling ("Pausing autoscaling" in KEDA's documentation).
-func findPauses(n *yamltree.Node) (all []Hazard) {
-	for _, e := range n.Get("metadata", "annotations").EntriesOrNil() {
-		if strings.HasPrefix(e.Key, "autoscaling.keda.sh/paused") && !e.Value.HasText("false") {
-			text := e.Key + ": " + formatFlow(e.Value) + " pauses the autoscaler, which is not simulated"
-			all = append(all, Hazard{Location: e.Location(), Text: text})
+// findPause returns the annotation that keeps a ScaledObject from adding pods, or "" ("Pausing autoscaling" in KEDA's
+// documentation).
+func findPause(n *yamltree.Node) string {
+	for _, key := range []string{"paused", "paused-replicas", "paused-scale-out"} {
+		value := n.Get("metadata", "annotations", "autoscaling.keda.sh/"+key)
+		if value != nil && !value.HasText("false") {
+			return key + ": " + formatFlow(value)
 		}
 	}
-	return all
+	return ""
 }
 
 func scaleTargetOf(autoscaler *yamltree.Node) string {

@@ -12,15 +12,16 @@ import (
 
 // A Target is the consumer group whose lag a trigger watches. Topic is nil for all topics of the group.
 type Target struct {
-	Group string
-	Topic *yamltree.Node
+	Group   string
+	Topic   *yamltree.Node
+	Servers string // "" unless the trigger states them
 }
 
 // Targets returns the targets below n in the order of the file. It searches at any depth, so that it
 // also finds a consumerGroup label in the metric selector of a HorizontalPodAutoscaler.
 func Targets(n *yamltree.Node) (targets []Target) {
 	if group := n.TextAt("consumerGroup"); group != "" {
-		targets = append(targets, Target{group, n.Get("topic")})
+		targets = append(targets, Target{group, n.Get("topic"), n.TextAt("bootstrapServers")})
 	}
 	for _, value := range n.Values() {
 		targets = append(targets, Targets(value)...)

@@ -66,6 +66,15 @@ func AllowedNodeLabelValues(pod *yamltree.Node, label string) (allowed []*yamltr
 	return allowed
 }
 
+// ZoneAwareness returns the rack block of a Kafka resource, or nil if it has none or its racks are single machines.
+func ZoneAwareness(kafka *yamltree.Node) *yamltree.Node {
+	rack := kafka.Use("spec", "kafka", "rack")
+	if rack.Use("topologyKey").HasText("kubernetes.io/hostname") {
+		return nil
+	}
+	return rack
+}
+
 // Zones returns the zones to which the pool's nodes are assigned in turn, and the minimum number of zones that
 // they spread over. Each is nil if the manifests do not give it. The pool's template takes precedence over the
 // template of the Kafka resource (KafkaPool.java).
