@@ -350,7 +350,7 @@ func (in *inspector) checkRackAwareness() {
 	in.add(Finding{
 		Severity:   Warning,
 		Rule:       "rack-awareness",
-		statement:  "The brokers have no broker.rack, so several replicas of a partition can be in one zone",
+		statement:  "No broker.rack names the zones, so several replicas of a partition can be in one zone",
 		Fix:        "Set broker.rack to each broker's zone, and reassign the partitions.",
 		experiment: &experiment{twoReplicasInOneZone(), base, base.inThreeZones()},
 	}, "", in.cluster.OverridePath(), "brokers")

@@ -150,8 +150,8 @@ func findBottlenecks(spec *scenario.Spec, cluster int) (bottlenecks []ResourceUs
 func hasGuessedThroughput(spec *scenario.Spec, group int) bool {
 	g := &spec.Groups[group]
 	paths := lists.Map(g.Topics, func(t int) string { return "topics." + spec.Topics[t].Name + ".partitions" })
-	if g.Autoscaler == nil {
-		paths = append(paths, "consumers."+g.Name+".members")
+	if _, isGuess := spec.GuessedSizeOf(g); isGuess {
+		return true
 	}
 
 	guesses := spec.FilterGuessesBehindLag(spec.LoadGuesses(), []int{group})

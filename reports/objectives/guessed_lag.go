@@ -106,28 +106,18 @@ func (ev *objectiveEvaluator) findFailuresOfKnownGroups() (failures []objectiveO
 	return failures
 }
 
-// addGuessedSetupCaveat marks a lag that passes with an assumed division of the given traffic, or an assumed number of
-// consumers.
+// addGuessedSetupCaveat marks a lag that passes with an assumed division of the given traffic.
 func (ev *objectiveEvaluator) addGuessedSetupCaveat(r *result.ObjectiveResult) {
 	spec := ev.trafficCoverage.spec
 	if r.Verdict != result.Pass || len(spec.Guesses) == 0 {
 		return
 	}
 
-	var sizes []string
-	readsShare := false
-	for _, i := range ev.coveredGroups() {
-		g := &spec.Groups[i]
-		readsShare = readsShare || len(g.Topics) < len(spec.Topics)
-		if size, isGuess := spec.FindGuess("consumers." + g.Name + ".members"); isGuess {
-			sizes = append(sizes, size.Path)
-		}
-	}
+	readsShare := slices.ContainsFunc(ev.coveredGroups(), func(i int) bool {
+		return len(spec.Groups[i].Topics) < len(spec.Topics)
+	})
 	isShare := func(g scenario.Guess) bool { return g.IsShareOfKnownTraffic }
 	if readsShare && slices.ContainsFunc(spec.Guesses, isShare) {
 		addCaveat(r, "the share of each topic in the traffic is a guess")
-	}
-	if len(sizes) > 0 {
-		addCaveat(r, "the number of consumers is a guess in "+format.CommaList(sizes, 2, 1))
 	}
 }

@@ -41,16 +41,23 @@ func (ev *objectiveEvaluator) findGuesses() (all []limitation) {
 	return all
 }
 
-// findGuessedSizes returns a limitation for each group that an objective on lag covers, and whose size is a guess.
-func (ev *objectiveEvaluator) findGuessedSizes() (all []limitation) {
+// findGuessedSizes returns a limitation if an objective on lag covers groups whose size is a guess. A failure stands,
+// because such a guess usually comes from the files, like the minimum of an autoscaler that is not simulated.
+func (ev *objectiveEvaluator) findGuessedSizes() []limitation {
 	spec := ev.trafficCoverage.spec
+	var sizes []scenario.LoadGuess
 	for _, i := range ev.coveredGroups() {
-		if g, isGuess := spec.FindGuess("consumers." + spec.Groups[i].Name + ".members"); isGuess {
-			reason := "only with a guess. " + AdviseOnGuesses([]scenario.LoadGuess{{Path: g.Path}})
-			all = append(all, limitation{status: guessed, reason: reason})
+		if g, isGuess := spec.GuessedSizeOf(&spec.Groups[i]); isGuess {
+			sizes = append(sizes, scenario.LoadGuess{Path: g.Path})
 		}
 	}
-	return all
+	if len(sizes) == 0 {
+		return nil
+	}
+
+	l := guessedLag("only with guesses", sizes)
+	l.mayOverstate = false
+	return []limitation{l}
 }
 
 // findUnseenDiskUsage returns a limitation if the runs do not show the usage of every disk at its peak.

@@ -71,7 +71,8 @@ func (c *Config) MostPodsAtLag(records float64) int {
 	target := c.Target
 	if c.Kind == "keda" {
 		activates := func(t Trigger) bool { return records > t.ActivationThreshold }
-		if c.Min == 0 && records > 0 && !slices.ContainsFunc(c.EffectiveTriggers(), activates) {
+		idlePods := paramOrDefault(c.Parameters, "idle_replica_count", float64(c.Min))
+		if idlePods == 0 && records > 0 && !slices.ContainsFunc(c.EffectiveTriggers(), activates) {
 			return 0
 		}
 		target = slices.Min(lists.Map(c.EffectiveTriggers(), func(t Trigger) float64 { return t.LagThreshold }))

@@ -351,7 +351,7 @@ func (m *manifestImport) translateNodePools(declared []strimzi.NodePool, kafka *
 
 	if m.scenarioNode.Use("racks") != nil ||
 		!slices.ContainsFunc(pools, func(p placedNodePool) bool { return p.IsBroker && len(p.racks) > 0 }) {
-		m.setRackCount(pools, strimzi.ZoneAwareness(kafka))
+		m.setRackCount(pools, kafka)
 	}
 	if len(pools) == 0 {
 		return
@@ -380,12 +380,17 @@ func (m *manifestImport) translateNodePools(declared []strimzi.NodePool, kafka *
 
 // setRackCount sets the number of racks from a topology spread constraint, for clusters whose
 // broker pools are not pinned to zones.
-func (m *manifestImport) setRackCount(pools []placedNodePool, rack *node) {
+func (m *manifestImport) setRackCount(pools []placedNodePool, kafka *node) {
+	rack := kafka.Use("spec", "kafka", "rack")
 	i := slices.IndexFunc(pools, func(p placedNodePool) bool { return p.IsBroker && p.minZoneCount != nil })
 	switch {
 	case m.scenarioNode.Use("zones") != nil: // This alias of racks overrides the manifest.
 	case i >= 0:
 		m.setKey("racks", pools[i].minZoneCount)
+	case rack != nil && strimzi.ZoneAwareness(kafka) == nil:
+		m.warnings = append(m.warnings, positionedMessage{
+			pos: rack.Position, text: "each host counts as a rack, so all replicas of a partition can be in one zone",
+		})
 	case rack != nil && m.scenarioNode.Use("racks") == nil:
 		m.warnings = append(m.warnings, positionedMessage{
 			pos: rack.Position, kind: diag.ZonesNotListed,

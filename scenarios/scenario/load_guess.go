@@ -66,12 +66,18 @@ func (s *Spec) BrokerGuesses() (all []LoadGuess) {
 	return all
 }
 
-// WithoutLoadGuesses returns a copy of the scenario whose rates and processing times count as given.
+// GuessedSizeOf returns the guess on the number of a group's members, unless an autoscaler decides that number.
+func (s *Spec) GuessedSizeOf(g *Group) (Guess, bool) {
+	guess, isGuess := s.FindGuess("consumers." + g.Name + ".members")
+	return guess, isGuess && g.Autoscaler == nil
+}
+
+// WithoutLoadGuesses returns a copy of the scenario whose rates, processing times and group sizes count as given.
 func (s *Spec) WithoutLoadGuesses() *Spec {
 	given := *s
 	given.Guesses = slices.DeleteFunc(slices.Clone(s.Guesses), func(g Guess) bool {
 		_, isLoad := g.asLoad()
-		return isLoad
+		return isLoad || strings.HasSuffix(g.Path, ".members")
 	})
 	if s.HasDiskSize() && s.WithGuessedRatesScaled(0) != s {
 		given.AssumesDataFits = false

@@ -34,8 +34,8 @@ func (b *builder) applyAutoscalers() {
 
 		g := &b.groups[k]
 		unread := g.unreadTopics(a)
-		if reason := g.whyNotScaledBy(a, unread); reason != "" {
-			b.skipAutoscaler(a, "%s", reason)
+		if len(unread) > 0 && len(unread) == len(a.Topics) && !a.HasUnnamedTopic {
+			b.skipAutoscaler(a, "%s", g.describeUnreadTopic(unread[0]))
 			continue
 		}
 
@@ -45,29 +45,39 @@ func (b *builder) applyAutoscalers() {
 			watched.Value = toName(watched.Value)
 			g.Topics = slices.DeleteFunc(mergeTopics(g.Topics, []inventory.Property{watched}), importer.IsGuessedTopic)
 		}
+
+		if reason := g.whyNotScaledBy(a); reason != "" {
+			b.skipAutoscaler(a, "%s", reason)
+			continue
+		}
 		g.autoscaler = cmp.Or(g.autoscaler, a)
 	}
 }
 
-// whyNotScaledBy returns why a ScaledObject that names a group cannot scale it by its lag, or "". unread is the result
-// of unreadTopics.
-func (c *client) whyNotScaledBy(a *inventory.Autoscaler, unread []inventory.Property) string {
-	targets := lists.Filter(c.workloads, func(w *inventory.Application) bool { return w.Name == a.Workload })
+// whyNotScaledBy returns why a ScaledObject that watches a group cannot scale it, or "".
+func (c *client) whyNotScaledBy(a *inventory.Autoscaler) string {
+	targets := lists.Filter(
+		c.workloads,
+		func(w *inventory.Application) bool { return w.IsWorkload && w.Name == a.Workload },
+	)
 	isInNamespace := func(w *inventory.Application) bool {
-		return w.Namespace == "" || a.Namespace == "" || w.Namespace == a.Namespace
+		return w.Namespace == a.Namespace || !isKnownNamespace(w.Namespace) || !isKnownNamespace(a.Namespace)
 	}
 
 	switch {
 	case a.Pause != "":
 		return "is paused by the annotation " + a.Pause
-	case len(unread) > 0 && len(unread) == len(a.Topics) && !a.HasUnnamedTopic:
-		return c.describeUnreadTopic(unread[0])
-	case c.hasWorkload() && a.Workload != "" && len(targets) == 0:
+	case c.hasWorkload() && a.Workload != "" && !c.runsIn(a.Workload):
 		return fmt.Sprintf("watches group %s, but scales %s, which does not run that group", a.Group, a.Workload)
 	case len(targets) > 0 && !slices.ContainsFunc(targets, isInNamespace):
 		return fmt.Sprintf("is in namespace %s, but %s is in %s", a.Namespace, a.Workload, targets[0].Namespace)
 	}
 	return ""
+}
+
+// isKnownNamespace reports false for a variable, and for the namespace that a chart gets if its release names none.
+func isKnownNamespace(name string) bool {
+	return name != "" && name != "default" && !strings.Contains(name, "$")
 }
 
 // unreadTopics returns the topics of a ScaledObject's triggers that are not among the known topics of its group.
@@ -91,7 +101,7 @@ func (c *client) describeUnreadTopic(topic inventory.Property) string {
 	return fmt.Sprintf("watches topic %s, which no known consumer of group %s reads", toName(topic.Value), c.name)
 }
 
-// checkTriggers reports the triggers of a simulated ScaledObject that may see none of its group's lag.
+// checkTriggers reports the triggers of a ScaledObject that may see none of its group's lag.
 func (b *builder) checkTriggers(g *client, a *inventory.Autoscaler, unread []inventory.Property) {
 	add := func(at configfile.Location, text string) {
 		b.lastingHazards = append(b.lastingHazards, inventory.Hazard{Location: at, Text: "the ScaledObject " + text})
@@ -100,37 +110,26 @@ func (b *builder) checkTriggers(g *client, a *inventory.Autoscaler, unread []inv
 		add(topic.Location, g.describeUnreadTopic(topic)+"; the scenario assumes that the group reads it")
 	}
 
-	watched := listServiceNames(a.Servers)
-	used := lists.FlatMap(g.workloads, listBootstrapServices)
-	if len(watched) > 0 && len(used) > 0 &&
-		!slices.ContainsFunc(used, func(s string) bool { return slices.Contains(watched, s) }) {
+	watched := strimziServiceRegex().FindString(a.Servers)
+	used := lists.FlatMap(g.workloads, listStrimziServices)
+	if watched != "" && len(used) > 0 && !slices.Contains(used, watched) {
 		add(a.Location, fmt.Sprintf("connects to %s, but group %s to %s; the scenario assumes one cluster",
-			watched[0], g.name, used[0]))
+			watched, g.name, used[0]))
 	}
 }
 
-// listBootstrapServices returns the services to which a workload connects. An application's own files do not count,
+// strimziServiceRegex matches the only kind of address that identifies a cluster. Any other may be an alias.
+var strimziServiceRegex = regex.Lazy(`^[a-z0-9-]+-kafka-bootstrap\b`)
+
+// listStrimziServices returns the services to which a workload connects. An application's own files do not count,
 // because they usually have a default for development.
-func listBootstrapServices(w *inventory.Application) (names []string) {
+func listStrimziServices(w *inventory.Application) (names []string) {
 	for _, p := range w.Properties {
-		if w.IsWorkload && isBootstrapSetting(p) {
-			names = append(names, listServiceNames(p.Value)...)
+		if name := strimziServiceRegex().FindString(p.Value); name != "" && w.IsWorkload && isBootstrapSetting(p) {
+			names = append(names, name)
 		}
 	}
 	return names
-}
-
-var serverListRegex = regex.Lazy(`^[\w.-]+:\d+(, *[\w.-]+:\d+)*$`)
-
-// listServiceNames returns the first label of each host in a list of servers, since a service has names with and
-// without its namespace. It returns nil if the list has anything else, such as a variable or credentials.
-func listServiceNames(servers string) []string {
-	if !serverListRegex().MatchString(servers) {
-		return nil
-	}
-	return lists.Map(strings.Split(servers, ","), func(server string) string {
-		return strings.TrimSpace(server[:strings.IndexAny(server, ".:")])
-	})
 }
 
 // findUnwatchedGroup returns a group that a ScaledObject probably should watch, or nil. It runs in the scaled workload

@@ -160,12 +160,15 @@ func (r *reader) importScaledObject(n *yamltree.Node) {
 // documentation).
 func findPause(n *yamltree.Node) string {
 	for _, key := range []string{"paused", "paused-replicas", "paused-scale-out"} {
-		value := n.Get("metadata", "annotations", "autoscaling.keda.sh/"+key)
-		if value != nil && !value.HasText("false") {
+		if value := kedaAnnotation(n, key); value != nil && !value.HasText("false") {
 			return key + ": " + formatFlow(value)
 		}
 	}
 	return ""
+}
+
+func kedaAnnotation(n *yamltree.Node, name string) *yamltree.Node {
+	return n.Get("metadata", "annotations", "autoscaling.keda.sh/"+name)
 }
 
 func scaleTargetOf(autoscaler *yamltree.Node) string {
@@ -186,10 +189,14 @@ func (r *reader) scales(autoscaler, n *yamltree.Node) bool {
 func (r *reader) replicasOf(w *workload) (replicas Property, doubt string) {
 	for _, kind := range []string{"HorizontalPodAutoscaler", "ScaledObject"} {
 		for _, n := range r.resourceIndex[resourceKey{kind: kind}] {
-			if scaleTargetOf(n) == w.name && r.scales(n, w.resource) {
-				pods, _ := Count(configfile.ValueAt(nodeAt(n, "spec/minReplicas spec/minReplicaCount")))
-				return countAt(max(1, pods), n.Location()), "has a " + kind + ", whose minimum is used"
+			if scaleTargetOf(n) != w.name || !r.scales(n, w.resource) {
+				continue
 			}
+			if pods, isPaused := Count(configfile.ValueAt(kedaAnnotation(n, "paused-replicas"))); isPaused {
+				return countAt(max(1, pods), n.Location()), "has a paused " + kind
+			}
+			pods, _ := Count(configfile.ValueAt(nodeAt(n, "spec/minReplicas spec/minReplicaCount")))
+			return countAt(max(1, pods), n.Location()), "has a " + kind + ", whose minimum is used"
 		}
 	}
 	if nodeAt(w.resource, "spec/replicas spec/parallelism replicas") == nil {

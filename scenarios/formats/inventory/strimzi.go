@@ -80,9 +80,6 @@ func strimziCluster(n *yamltree.Node) *Cluster {
 	}
 	if rack := strimzi.ZoneAwareness(n); rack != nil {
 		c.RackAwareness = Property{Value: "true", Location: rack.Location()}
-	} else if rack := kafka.Get("rack"); rack != nil {
-		text := "each host counts as a rack, so all replicas of a partition can be in one zone"
-		c.Hazards = append(c.Hazards, Hazard{Location: rack.Location(), Text: text})
 	}
 	if quotas := kafka.Get("quotas"); len(quotas.EntriesOrNil()) > 0 {
 		text := "the quotas " + formatFlow(quotas) + " may throttle clients, which is not simulated"
