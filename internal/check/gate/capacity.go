@@ -210,7 +210,7 @@ func measureAutoscalers(spec, named *scenario.Spec, load *sizing.KnownLoad) (all
 				isExceeded: l.DailyMean > 1 || l.PeakLag.Seconds() > objective.Value,
 				message: fmt.Sprintf(
 					"the lag target of %s is too high: before the lag misses %s, the group grows to at most "+
-						"%s, and its peak needs %s of their capacity",
+						"%s, and its peak needs %s of that capacity",
 					name,
 					objective.Expression,
 					format.Count(capped.Groups[i].MaxPods(), "pod"),
