@@ -113,12 +113,8 @@ func (m *merger) merge(path string, own, found entry, imported *node) entry {
 
 	switch {
 	case theirs == nil, isGuess && source == "":
-		basis := "no such setting"
-		if isGuess {
-			basis = "an unknown value"
-		}
 		if strings.HasPrefix(path, "cluster.") { // A number of racks is void once the manifest drops rack awareness.
-			m.addBasis(path, own.Value, basis)
+			m.addBasis(path, own.Value, describeMissing(isGuess))
 		}
 	case isGuess, isOverride:
 		m.addBasis(path, own.Value, formatFlow(theirs))
@@ -249,4 +245,12 @@ func commentOf(line string) string {
 		return line[i:]
 	}
 	return ""
+}
+
+// describeMissing returns the basis of a value that the repository does not state.
+func describeMissing(isGuess bool) string {
+	if isGuess {
+		return "an unknown value"
+	}
+	return "no such setting"
 }
