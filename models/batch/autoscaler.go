@@ -160,11 +160,13 @@ func (s *groupScaler) collectOffsets(w *world) {
 	v.Partitions = v.Partitions[:0]
 	v.LeaderlessTopics = v.LeaderlessTopics[:0]
 	g := &w.cluster.consumers.groups[s.groupIndex]
-	_, hasCoordinator := w.cluster.leaderOf(g.offsetsPartition)
-	v.HasMissingOffsets = g.coordinator < 0 || !hasCoordinator
-	if g.coordinator < 0 {
+	if g.coordinator < 0 { // The offsets topic may not even exist.
+		v.HasMissingOffsets = true
 		return
 	}
+
+	_, hasCoordinator := w.cluster.leaderOf(g.offsetsPartition)
+	v.HasMissingOffsets = !hasCoordinator
 	gp := &w.topology.groups[s.groupIndex]
 	for partitionIndex, at := range gp.partitions {
 		if w.isPartitionNotYetCreated(at.partition) {
