@@ -145,6 +145,7 @@ var effectOfWarning = map[diag.Kind]effect{
 	diag.SessionGapTooShort:     {metrics: []string{metricname.WindowsWrong}},
 	diag.ValidatorMissedErrors:  {metrics: []string{metricname.RolloutDetectionTime}},
 	diag.PollPauseIgnored:       {metrics: consumerDelays},
+	diag.AutoscalerPaused:       {metrics: consumerDelays},
 	diag.RecordTooLarge: { // A rejected record has no lag or latency, and ends a stall.
 		metrics: slices.Concat(consumerDelays, []string{metricname.ProduceStall, metricname.ProduceLatency}),
 	},

@@ -147,6 +147,7 @@ const (
 const (
 	AutoscalerTopicsDiffer  Kind = "autoscaler_topics_differ"
 	AutoscalerNeverStarts   Kind = "autoscaler_never_starts"
+	AutoscalerPaused        Kind = "autoscaler_paused"
 	AutoscalerOscillates    Kind = "autoscaler_oscillates"
 	AutoscalerMaxTooHigh    Kind = "autoscaler_max_too_high"
 	AutoscalerMayStick      Kind = "autoscaler_may_stick"

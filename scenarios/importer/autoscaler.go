@@ -30,6 +30,8 @@ type manifestImport struct {
 	skippedMetrics    messageList // warnings about manifest metrics that cannot be modelled
 	hasKafkaTrigger   bool        // whether a KEDA Kafka trigger supplies the autoscaler's main metric
 	topicVariable     *node       // see keda.TopicVariable
+	pause             string      // see keda.FindPause
+	hasZones          bool        // whether the racks of a Strimzi cluster count as zones
 	// name of the manifest metric whose meaning the scenario's metric: key overrides
 	overriddenMetric   *node
 	importPodResources func(target *node) // callback that imports the CPU requests of the scaled workload
@@ -87,6 +89,7 @@ func (m *manifestImport) copyToKeyHandler(key string) keyHandler {
 type ImportedAutoscaler struct {
 	Keys          *yamltree.Node // the keys of both the scenario and the manifest; nil after an error
 	TopicVariable *yamltree.Node // see keda.TopicVariable
+	Pause         string         // see keda.FindPause
 	Warnings      []Warning
 }
 
@@ -111,7 +114,7 @@ func (r *Importer) Autoscaler(n *yamltree.Node, file, group string) ImportedAuto
 	for _, e := range m.translatedEntries {
 		normalizeNumbers(e.Value)
 	}
-	return ImportedAutoscaler{m.mergedNode(), m.topicVariable, m.warnings.asNotes()}
+	return ImportedAutoscaler{m.mergedNode(), m.topicVariable, m.pause, m.warnings.asNotes()}
 }
 
 // normalizeNumbers recursively unquotes numbers, which templates often quote, and turns 24.0 into

@@ -26,6 +26,7 @@ type Options struct {
 	ErrorForKey func(pos yamltree.Position, key string, err error)
 	// DetectedClientProblem is why imported files must not select a client library, or "" if they may.
 	DetectedClientProblem string
+	IsStored              bool // see parse.Options
 }
 
 // An Importer holds the state of importing the files of one scenario.
@@ -40,9 +41,11 @@ type Importer struct {
 	errorCount    int
 	importFailed  bool            // whether a referenced file could not be imported
 	importedFiles []*importedFile // in the order in which they were read
-	importingPath string          // path of the cluster, topic or client whose file is being imported
-	clusters      map[string]*ClusterFacts
-	catalogs      map[catalogKey]*kafkaconfig.ClientCatalog
+	// whether racks that are single hosts count as zones, so that a stored scenario whose faults name one still opens
+	keepsHostRacks bool
+	importingPath  string // path of the cluster, topic or client whose file is being imported
+	clusters       map[string]*ClusterFacts
+	catalogs       map[catalogKey]*kafkaconfig.ClientCatalog
 
 	caveats          messageList     // warnings that the simulation may differ from what the files specify
 	minorWarnings    messageList     // less important warnings, such as skipped Spring profiles

@@ -14,7 +14,8 @@ import (
 func (r *Importer) translateScaledObject(m *manifestImport, n *node) {
 	m.setScalarKey("kind", "keda", n.Position)
 	spec := n.Use("spec")
-	r.warnAboutKEDAAnnotations(n.Use("metadata", "annotations"))
+	m.pause = keda.FindPause(n)
+	r.warnAboutKEDAAnnotations(n.Use("metadata", "annotations"), m.pause)
 	triggers := spec.Use("triggers")
 	m.handleKeys(spec, "spec.", map[string]keyHandler{
 		"scaleTargetRef":   nil,
@@ -214,10 +215,11 @@ func (m *manifestImport) translateKafkaTrigger(t *node) {
 	})
 }
 
-// warnAboutKEDAAnnotations warns that the annotations that pause KEDA are not modelled.
-func (r *Importer) warnAboutKEDAAnnotations(annotations *node) {
+// warnAboutKEDAAnnotations warns that KEDA's annotations are not modelled. The parser reports the one named pause.
+func (r *Importer) warnAboutKEDAAnnotations(annotations *node, pause string) {
 	for _, e := range annotations.EntriesOrNil() {
-		if name, isKEDA := strings.CutPrefix(e.Key, "autoscaling.keda.sh/"); isKEDA && e.Value.Text != "false" {
+		name, isKEDA := strings.CutPrefix(e.Key, keda.AnnotationPrefix)
+		if isKEDA && name != pause && e.Value.Text != "false" {
 			r.caveats.add(e.Position,
 				"the annotation "+name+" is not modelled, so the group is scaled as if it were not set")
 		}

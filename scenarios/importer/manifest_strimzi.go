@@ -38,7 +38,7 @@ func (r *Importer) importStrimziCluster(cluster *node, name string) {
 		r.importFailed = true
 		return
 	}
-	m := &manifestImport{scenarioNode: cluster}
+	m := &manifestImport{scenarioNode: cluster, hasZones: strimzi.ZoneAwareness(kafka) != nil || r.keepsHostRacks}
 	switch {
 	case kafka != nil:
 		m.translateKafkaResource(kafka)
@@ -80,6 +80,12 @@ func (r *Importer) importStrimziCluster(cluster *node, name string) {
 	}
 	applyVolumeSize(merged, kafka, pools)
 	*cluster = *merged
+}
+
+// namesRack reports whether the faults of a scenario, or a part of them, refer to a rack.
+func namesRack(n *node) bool {
+	return strings.HasPrefix(n.Text, "rack") || strings.HasPrefix(n.Text, "zone") ||
+		slices.ContainsFunc(n.Values(), namesRack)
 }
 
 // selectNodePools returns the node pools that belong to a Kafka resource, and the cluster names of
@@ -323,12 +329,16 @@ func (m *manifestImport) placeNodePool(pool strimzi.NodePool, kafka *node) place
 	ignored := addIgnoredKeys(map[string]keyHandler{}, "replicas roles storage template"+ignoredHardwareKeys)
 	m.handleKeys(pool.Spec, "spec.", ignored)
 	p.storage = pool.Spec.Use("storage")
-	p.assignRacks(kafka)
+	m.assignRacks(&p, kafka)
 	return p
 }
 
-// assignRacks determines the zones of the pool's nodes.
-func (p *placedNodePool) assignRacks(kafka *node) {
+// assignRacks determines the zones of a pool's nodes.
+func (m *manifestImport) assignRacks(p *placedNodePool, kafka *node) {
+	if !m.hasZones {
+		return
+	}
+
 	var zones []*node
 	zones, p.minZoneCount = p.Zones(kafka)
 	for _, zone := range zones {
@@ -343,7 +353,7 @@ func (m *manifestImport) translateNodePools(declared []strimzi.NodePool, kafka *
 	if replicas := kafka.Use("spec", "kafka", "replicas"); len(pools) == 0 && replicas != nil {
 		implicit := placedNodePool{IsBroker: true, pos: replicas.Position}
 		implicit.nodeCount, _ = strconv.Atoi(replicas.Text)
-		implicit.assignRacks(kafka)
+		m.assignRacks(&implicit, kafka)
 		implicit.storage = kafka.Use("spec", "kafka", "storage")
 		pools = append(pools, implicit)
 	}
@@ -387,10 +397,8 @@ func (m *manifestImport) setRackCount(pools []placedNodePool, kafka *node) {
 	case m.scenarioNode.Use("zones") != nil: // This alias of racks overrides the manifest.
 	case i >= 0:
 		m.setKey("racks", pools[i].minZoneCount)
-	case rack != nil && strimzi.ZoneAwareness(kafka) == nil:
-		m.warnings = append(m.warnings, positionedMessage{
-			pos: rack.Position, text: "each host counts as a rack, so all replicas of a partition can be in one zone",
-		})
+	case rack != nil && !m.hasZones:
+		m.warnings.add(rack.Position, "each host counts as a rack, so all replicas of a partition can be in one zone")
 	case rack != nil && m.scenarioNode.Use("racks") == nil:
 		m.warnings = append(m.warnings, positionedMessage{
 			pos: rack.Position, kind: diag.ZonesNotListed,

@@ -43,7 +43,7 @@ type Options struct {
 	// StartsAtZero starts daily curves and traces at their beginning, even if the run then misses their peak.
 	StartsAtZero bool
 	// IsStored marks the scenario of a measurement, part or baseline. It may have a protocol that its client_version
-	// lacks, which earlier releases accepted.
+	// lacks, or a fault on a rack that is a single host. Earlier releases accepted both.
 	IsStored bool
 }
 

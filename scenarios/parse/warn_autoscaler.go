@@ -18,6 +18,11 @@ func (s *resolver) warnAboutAutoscaler(g *scenario.Group, f *rawAutoscaler) {
 	if g.Autoscaler == nil || !f.kind.valid {
 		return
 	}
+	if f.imported.Pause != "" {
+		s.warnCaveat(diag.AutoscalerPaused, f.keyPosition("from"),
+			"the ScaledObject is paused by its annotation %s, which is not simulated. "+
+				"Remove the annotation, or replace the autoscaler with members", f.imported.Pause)
+	}
 	s.warnAboutTriggerTopics(g, f)
 	if f.hasOwnTriggers() && !g.Autoscaler.HasKafkaTrigger() {
 		s.warnCaveat(diag.AutoscalerTopicsDiffer, f.keyPosition("triggers"),

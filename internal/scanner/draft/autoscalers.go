@@ -60,9 +60,7 @@ func (c *client) whyNotScaledBy(a *inventory.Autoscaler) string {
 		c.workloads,
 		func(w *inventory.Application) bool { return w.IsWorkload && w.Name == a.Workload },
 	)
-	isInNamespace := func(w *inventory.Application) bool {
-		return w.Namespace == a.Namespace || !isKnownNamespace(w.Namespace) || !isKnownNamespace(a.Namespace)
-	}
+	isInNamespace := func(w *inventory.Application) bool { return inventory.MayBeSameNamespace(w.Namespace, a.Namespace) }
 
 	switch {
 	case a.Pause != "":
@@ -73,11 +71,6 @@ func (c *client) whyNotScaledBy(a *inventory.Autoscaler) string {
 		return fmt.Sprintf("is in namespace %s, but %s is in %s", a.Namespace, a.Workload, targets[0].Namespace)
 	}
 	return ""
-}
-
-// isKnownNamespace reports false for a variable, and for the namespace that a chart gets if its release names none.
-func isKnownNamespace(name string) bool {
-	return name != "" && name != "default" && !strings.Contains(name, "$")
 }
 
 // unreadTopics returns the topics of a ScaledObject's triggers that are not among the known topics of its group.

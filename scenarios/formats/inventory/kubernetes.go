@@ -142,7 +142,7 @@ func (r *reader) importScaledObject(n *yamltree.Node) {
 		Settings:  r.renderedAutoscalerSettings(n),
 		Namespace: n.TextAt("metadata", "namespace"),
 		Servers:   targets[0].Servers,
-		Pause:     findPause(n),
+		Pause:     keda.FindPause(n),
 	}
 	for _, t := range targets {
 		switch topic := configfile.ValueAt(t.Topic); {
@@ -156,32 +156,24 @@ func (r *reader) importScaledObject(n *yamltree.Node) {
 	r.Autoscalers = append(r.Autoscalers, a)
 }
 
-// findPause returns the annotation that keeps a ScaledObject from adding pods, or "" ("Pausing autoscaling" in KEDA's
-// documentation).
-func findPause(n *yamltree.Node) string {
-	for _, key := range []string{"paused", "paused-replicas", "paused-scale-out"} {
-		if value := kedaAnnotation(n, key); value != nil && !value.HasText("false") {
-			return key + ": " + formatFlow(value)
-		}
-	}
-	return ""
-}
-
-func kedaAnnotation(n *yamltree.Node, name string) *yamltree.Node {
-	return n.Get("metadata", "annotations", "autoscaling.keda.sh/"+name)
-}
-
 func scaleTargetOf(autoscaler *yamltree.Node) string {
 	return nodeAt(autoscaler, "spec/scaleTargetRef/name spec/scaleTargetRef/deploymentName").TrimmedText()
 }
 
 // scales reports whether a resource fits an autoscaler's kind and namespace, and has no copy that is nearer to it.
 func (r *reader) scales(autoscaler, n *yamltree.Node) bool {
-	fits := func(a, b *yamltree.Node) bool { return a == nil || b == nil || a.Text == b.Text }
+	kind := autoscaler.Get("spec", "scaleTargetRef", "kind")
 	nearest := cmp.Or(r.nearestResource(kindOf(n), nameOf(n), autoscaler.File), n)
-	return fits(autoscaler.Get("spec", "scaleTargetRef", "kind"), n.Get("kind")) &&
-		fits(autoscaler.Get("metadata", "namespace"), n.Get("metadata", "namespace")) &&
+	return (kind == nil || n.Get("kind").HasText(kind.Text)) &&
+		MayBeSameNamespace(autoscaler.TextAt("metadata", "namespace"), n.TextAt("metadata", "namespace")) &&
 		clue.Nearness(n.File, autoscaler.File) >= clue.Nearness(nearest.File, autoscaler.File)
+}
+
+// MayBeSameNamespace reports false only if two namespaces are known and differ. A variable is not known, and neither is
+// the namespace that a chart gets if its release names none.
+func MayBeSameNamespace(a, b string) bool {
+	isUnknown := func(name string) bool { return name == "" || name == "default" || strings.Contains(name, "$") }
+	return a == b || isUnknown(a) || isUnknown(b)
 }
 
 // replicasOf returns the number of a workload's pods, and why it may be another. An autoscaler overrides the
@@ -192,7 +184,7 @@ func (r *reader) replicasOf(w *workload) (replicas Property, doubt string) {
 			if scaleTargetOf(n) != w.name || !r.scales(n, w.resource) {
 				continue
 			}
-			if pods, isPaused := Count(configfile.ValueAt(kedaAnnotation(n, "paused-replicas"))); isPaused {
+			if pods, isPaused := Count(configfile.ValueAt(keda.Annotation(n, "paused-replicas"))); isPaused {
 				return countAt(max(1, pods), n.Location()), "has a paused " + kind
 			}
 			pods, _ := Count(configfile.ValueAt(nodeAt(n, "spec/minReplicas spec/minReplicaCount")))

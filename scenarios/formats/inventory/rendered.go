@@ -58,7 +58,7 @@ func (r *reader) describeRenderedZones(c *Cluster, pools []strimzi.NodePool) {
 	const maxListedBrokers = 1000
 	var racks []Property
 	for _, pool := range pools {
-		if !pool.IsBroker {
+		if !pool.IsBroker || strimzi.ZoneAwareness(kafka) == nil {
 			continue
 		}
 		zones, minCount := pool.Zones(kafka)

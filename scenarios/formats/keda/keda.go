@@ -29,6 +29,25 @@ func Targets(n *yamltree.Node) (targets []Target) {
 	return targets
 }
 
+// AnnotationPrefix starts the names of KEDA's annotations.
+const AnnotationPrefix = "autoscaling.keda.sh/"
+
+// Annotation returns the value of a ScaledObject's annotation, or nil. name lacks AnnotationPrefix.
+func Annotation(scaledObject *yamltree.Node, name string) *yamltree.Node {
+	return scaledObject.Use("metadata", "annotations", AnnotationPrefix+name)
+}
+
+// FindPause returns the name of the annotation that keeps a ScaledObject from adding pods, or "" ("Pausing autoscaling"
+// in KEDA's documentation).
+func FindPause(scaledObject *yamltree.Node) string {
+	for _, name := range []string{"paused", "paused-replicas", "paused-scale-out"} {
+		if value := Annotation(scaledObject, name); value != nil && !value.HasText("false") {
+			return name
+		}
+	}
+	return ""
+}
+
 // IsKafkaTrigger reports whether a trigger reads the lag from Kafka itself.
 func IsKafkaTrigger(trigger *yamltree.Node) bool {
 	kind := trigger.Use("type")
