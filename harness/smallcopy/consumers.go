@@ -272,7 +272,7 @@ func (a *autoscalerCopy) scaleTarget(label string, m autoscale.MetricTarget) str
 	case m.Metric == "total_lag" && !a.kind.UsesHPA, m.Type == "value":
 		factor = a.rateFactor
 	}
-	unit := map[string]string{"records_per_second": "/s", "lag_time": " s"}[m.Metric]
+	unit := a.kind.TargetUnit(m.Metric)
 	scaled := format.RoundedDecimal(factor*m.Target) + unit
 	a.changes = append(a.changes, describeChange(label, format.RoundedDecimal(m.Target)+unit, scaled))
 	return scaled

@@ -150,7 +150,7 @@ func findBottlenecks(spec *scenario.Spec, cluster int) (bottlenecks []ResourceUs
 func hasGuessedThroughput(spec *scenario.Spec, group int) bool {
 	g := &spec.Groups[group]
 	paths := lists.Map(g.Topics, func(t int) string { return "topics." + spec.Topics[t].Name + ".partitions" })
-	if _, isGuess := spec.GuessedSizeOf(g); isGuess {
+	if len(spec.MemberGuesses(group)) > 0 {
 		return true
 	}
 

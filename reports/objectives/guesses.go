@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -28,6 +27,7 @@ func (ev *objectiveEvaluator) findGuesses() (all []limitation) {
 	}
 	invented, isInvented := spec.FindGuess("consumers." + group + ".group")
 	guessedLoad := ev.guessesBehindLag(spec.LoadGuesses(), ev.coveredGroups()...)
+	guessedMembers := spec.MemberGuesses(ev.coveredGroups()...)
 	switch reason := fmt.Sprintf("only for a guessed group (%s). Add your own groups", invented.Reason); {
 	case len(guessedLoad) > 0 && isInvented:
 		all = append(all, guessedLag(reason, guessedLoad))
@@ -35,29 +35,13 @@ func (ev *objectiveEvaluator) findGuesses() (all []limitation) {
 		all = append(all, guessedLag("only with guesses", guessedLoad))
 	case isInvented && (isLag(name) || ev.isDurableOnlyByReads(name)):
 		add(reason)
-	default:
-		all = append(all, ev.findGuessedSizes()...)
+	case len(guessedMembers) > 0:
+		// A failure stands, because such a guess usually comes from the files, like the minimum of a paused autoscaler.
+		l := guessedLag("only with guesses", guessedMembers)
+		l.mayOverstate = false
+		all = append(all, l)
 	}
 	return all
-}
-
-// findGuessedSizes returns a limitation if an objective on lag covers groups whose size is a guess. A failure stands,
-// because such a guess usually comes from the files, like the minimum of an autoscaler that is not simulated.
-func (ev *objectiveEvaluator) findGuessedSizes() []limitation {
-	spec := ev.trafficCoverage.spec
-	var sizes []scenario.LoadGuess
-	for _, i := range ev.coveredGroups() {
-		if g, isGuess := spec.GuessedSizeOf(&spec.Groups[i]); isGuess {
-			sizes = append(sizes, scenario.LoadGuess{Path: g.Path})
-		}
-	}
-	if len(sizes) == 0 {
-		return nil
-	}
-
-	l := guessedLag("only with guesses", sizes)
-	l.mayOverstate = false
-	return []limitation{l}
 }
 
 // findUnseenDiskUsage returns a limitation if the runs do not show the usage of every disk at its peak.

@@ -15,10 +15,11 @@ const (
 	GuessedRate       LoadKind = "rate"
 	GuessedProcessing LoadKind = "processing"
 	GuessedBrokers    LoadKind = "brokers"
+	GuessedMembers    LoadKind = "members"
 )
 
 // A LoadGuess is a guessed rate of a producer, a guessed processing time of a group, or a guessed number of
-// brokers.
+// brokers or members.
 type LoadGuess struct {
 	Path  string   `json:"key"` // for --set
 	Kind  LoadKind `json:"kind"`
@@ -66,10 +67,16 @@ func (s *Spec) BrokerGuesses() (all []LoadGuess) {
 	return all
 }
 
-// GuessedSizeOf returns the guess on the number of a group's members, unless an autoscaler decides that number.
-func (s *Spec) GuessedSizeOf(g *Group) (Guess, bool) {
-	guess, isGuess := s.FindGuess("consumers." + g.Name + ".members")
-	return guess, isGuess && g.Autoscaler == nil
+// MemberGuesses returns the guessed numbers of members of some groups, unless an autoscaler decides that number. groups
+// holds indexes into Groups.
+func (s *Spec) MemberGuesses(groups ...int) (all []LoadGuess) {
+	for _, i := range groups {
+		group := &s.Groups[i]
+		if g, found := s.FindGuess("consumers." + group.Name + ".members"); found && group.Autoscaler == nil {
+			all = append(all, LoadGuess{g.Path, GuessedMembers, group.Name})
+		}
+	}
+	return all
 }
 
 // WithoutLoadGuesses returns a copy of the scenario whose rates, processing times and group sizes count as given.
@@ -77,7 +84,7 @@ func (s *Spec) WithoutLoadGuesses() *Spec {
 	given := *s
 	given.Guesses = slices.DeleteFunc(slices.Clone(s.Guesses), func(g Guess) bool {
 		_, isLoad := g.asLoad()
-		return isLoad || strings.HasSuffix(g.Path, ".members")
+		return isLoad || g.Key() == "members"
 	})
 	if s.HasDiskSize() && s.WithGuessedRatesScaled(0) != s {
 		given.AssumesDataFits = false
