@@ -51,7 +51,7 @@ func (s *session) runSettings(name string, filters, overrides []string, asJSON b
 		for _, warning := range specs[0].AmbiguityWarnings() {
 			s.logWrapped("warning: ", warning)
 		}
-		return s.print(settings.Text(specs[0].Name+": "+basis, all, len(filters) == 0, s.outputWidth()))
+		return s.print(settings.Text("Settings of "+specs[0].Name+": "+basis, all, len(filters) == 0, s.outputWidth()))
 	}
 	return s.writeJSON("-", settings.Rows(all))
 }

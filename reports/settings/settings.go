@@ -58,7 +58,8 @@ func Filter(all []scenario.ComponentSettings, wanted []string) []scenario.Compon
 		for _, path := range owner.ComponentPaths {
 			settings := slices.DeleteFunc(slices.Clone(owner.Settings), func(e scenario.EffectiveSetting) bool {
 				return !slices.ContainsFunc(wanted, func(w string) bool {
-					return w == e.Name || w == e.OwnName || (e.IsSize && w == path+"."+e.Name) ||
+					return w == e.Name || w == e.OwnName ||
+						(e.IsSize && strings.HasPrefix(path+"."+e.Name+".", w+".")) ||
 						strings.HasPrefix(path+".config."+e.Name+".", w+".") ||
 						strings.HasPrefix(path+".config."+e.OwnName+".", w+".")
 				})

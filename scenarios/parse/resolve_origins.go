@@ -20,13 +20,9 @@ func (s *resolver) collectOrigins() {
 			s.spec.Guesses = append(s.spec.Guesses, g.Guess)
 		}
 	}
+
 	add := func(owner, name string, value int, nodes ...*node) *scenario.Size {
-		size := scenario.Size{Owner: owner, Name: name, Value: value}
-		if n := cmp.Or(nodes...); n != nil {
-			size.Source = scenario.Setting{Line: n.Line, ImportLocation: n.ImportedFrom}
-		}
-		s.spec.Sizes = append(s.spec.Sizes, size)
-		return &s.spec.Sizes[len(s.spec.Sizes)-1]
+		return s.addSize(owner, name, strconv.Itoa(value), cmp.Or(nodes...))
 	}
 	for i := range s.spec.Clusters {
 		c := &s.spec.Clusters[i]
@@ -50,7 +46,31 @@ func (s *resolver) collectOrigins() {
 		size := add("consumers."+g.Name, "members", g.Members, s.file.consumers.val[i].val.memberCount.node)
 		if g.Autoscaler != nil {
 			size.Remark = "initial size of an autoscaled group"
+			s.addWrittenValues("consumers."+g.Name, "autoscaler", s.file.consumers.val[i].val.autoscaler.val.yamlNode)
 		}
+	}
+}
+
+// addSize records a value that is written at n, or a default if n is nil.
+func (s *resolver) addSize(owner, name, value string, n *node) *scenario.Size {
+	size := scenario.Size{Owner: owner, Name: name, Value: value}
+	if n != nil {
+		size.Source = scenario.Setting{Line: n.Line, ImportLocation: n.ImportedFrom}
+	}
+	s.spec.Sizes = append(s.spec.Sizes, size)
+	return &s.spec.Sizes[len(s.spec.Sizes)-1]
+}
+
+// addWrittenValues records each value at or below n, which may be nil.
+func (s *resolver) addWrittenValues(owner, path string, n *node) {
+	if n != nil && n.Kind == scalarNode {
+		s.addSize(owner, path, n.Text, n)
+	}
+	for _, e := range n.EntriesOrNil() {
+		s.addWrittenValues(owner, path+"."+e.Key, e.Value)
+	}
+	for i, item := range n.ItemsOrNil() {
+		s.addWrittenValues(owner, path+"."+strconv.Itoa(i), item)
 	}
 }
 

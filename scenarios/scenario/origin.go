@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"hash/crc32"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
@@ -64,10 +63,10 @@ func (g Guess) Key() string {
 	return g.Path[strings.LastIndexByte(g.Path, '.')+1:]
 }
 
-// A Size is the number of brokers, controllers, racks, partitions, replicas or consumers.
+// A Size is the number of brokers, controllers, racks, partitions, replicas or consumers, or a key of an autoscaler.
 type Size struct {
 	Owner, Name string // the path of a cluster, topic or group, and the scenario key
-	Value       int
+	Value       string
 	Remark      string  // explains a value whose name is ambiguous
 	Source      Setting // only its position is set; the zero value stands for a default
 }
@@ -114,7 +113,7 @@ func (s *Spec) sourceInComment(number int) string {
 // sizesOf returns the sizes of a cluster, topic or group as settings.
 func (s *Spec) sizesOf(sizes []Size) (all []EffectiveSetting) {
 	for i := range sizes {
-		e := EffectiveSetting{Name: sizes[i].Name, Value: strconv.Itoa(sizes[i].Value), IsSize: true}
+		e := EffectiveSetting{Name: sizes[i].Name, Value: sizes[i].Value, IsSize: true}
 		e.Remark = sizes[i].Remark
 		if source := &sizes[i].Source; source.Line == 0 {
 			e.DefaultSource = "kafkasim"
