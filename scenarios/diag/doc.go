@@ -19,4 +19,5 @@
 //   - The parser takes the examples for an error message from the text after "such as" in a key's description. Test
 //     generators find aliases in the schema by parse.AliasDescriptionPrefix.
 //   - For display, code may shorten a message at its punctuation, omit repeated sentences and join two sentences.
+//     The report of a check explains the metrics whose names appear in its findings.
 package diag

@@ -8,7 +8,10 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/check/gate"
 	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/lists"
+	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 // WriteCheckReport writes the result of `kafkasim check` as text: the verdict, and one line per
@@ -71,6 +74,7 @@ func checkReport(r *gate.Report, outcomes render.OutcomeList, notes []string) *r
 		Title: "Result of kafkasim check", Verdict: checkVerdict(r),
 		Sections: append(checkedYears(r), []render.Section{
 			render.NewSection("", outcomes),
+			explainMetrics(outcomes),
 			checkedOverviews(r),
 			{Blocks: render.Paragraphs(render.FaintParagraph, notes...)},
 			{
@@ -81,6 +85,28 @@ func checkReport(r *gate.Report, outcomes render.OutcomeList, notes []string) *r
 			},
 		}...),
 	}
+}
+
+var dottedNameRegex = regex.Lazy(`[a-z_]+(\.[a-z_]+)+`)
+
+// explainMetrics returns the meaning of the first few metrics that the findings name.
+func explainMetrics(outcomes render.OutcomeList) render.Section {
+	const maxMetrics = 6
+	var names []string
+	for i := range outcomes {
+		for _, note := range outcomes[i].Notes {
+			names = append(names, dottedNameRegex().FindAllString(note.Text+" "+note.Detail, -1)...)
+		}
+	}
+
+	var lines []string
+	for _, name := range lists.Distinct(names) {
+		if m, isMetric := scenario.MetricByName(name); isMetric && len(lines) < maxMetrics {
+			meaning, _, _ := strings.Cut(m.Description, ";")
+			lines = append(lines, name+": "+meaning)
+		}
+	}
+	return render.NewSection("", render.Bullets(render.StyleFaint, lines...))
 }
 
 // checkedOverviews has the tables of topics and groups for the first few scenarios that have changed.

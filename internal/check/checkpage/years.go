@@ -86,9 +86,12 @@ func SummarizeCheckedYear(y *gate.YearSummary) []gate.YearLine {
 	}
 
 	if all := describeNinesChange(y, allNines, (*result.Set).Metric); all != stored {
-		lines = append(lines, gate.YearLine{Label: "End to end", Text: all + " nines for delivery"})
+		lines = append(
+			lines,
+			gate.YearLine{Label: "End to end", Text: all + " nines, if failed sends count as lost too"},
+		)
 		undelivered := both(describeYearlyLoss, allNines)
-		lines = append(lines, gate.YearLine{Label: "Undelivered", Text: undelivered + " records " + period})
+		lines = append(lines, gate.YearLine{Text: undelivered + " records " + period + " never reach a consumer"})
 	}
 	if len(y.ChangedSettings) > 0 {
 		lines = append(lines, gate.YearLine{Label: "Changed", Text: listSettingChanges(y.ChangedSettings)})
@@ -111,7 +114,7 @@ func listNinesChange(y *gate.YearSummary, metric, scope string) []gate.YearLine 
 	}
 	_, hasOther := findOther(y.After, metric)
 	if other := describeNinesChange(y, metric, findOther); hasOther && other != change {
-		text := other + " " + scope + ", " + compare.HumanErrorStatistic(effect.IsExcluded)
+		text := other + " " + scope + ", " + compare.HumanErrorStatistic(effect.IsExcluded) + " (wiped disks)"
 		lines = append(lines, gate.YearLine{Text: text})
 	}
 	return lines
@@ -138,9 +141,9 @@ func summarizeTrade(y *gate.YearSummary) (lines []gate.YearLine) {
 		return strings.Join(parts, "; ") + " " + y.After.Years.DescribePeriod()
 	}
 	if len(gains) > 0 {
-		lines = append(lines, gate.YearLine{Label: "Gain", Text: list(gains)})
+		lines = append(lines, gate.YearLine{Label: "Better", Text: list(gains)})
 	}
-	return append(lines, gate.YearLine{Label: "Cost", Text: list(costs)})
+	return append(lines, gate.YearLine{Label: "Worse", Text: list(costs)})
 }
 
 var tradedFigureTitles = map[string]string{
@@ -149,7 +152,7 @@ var tradedFigureTitles = map[string]string{
 	metricname.RecordsLostExpired:     "failed sends (timed out)",
 	metricname.RecordsLostClientCrash: "records lost in producer crashes",
 	metricname.ProduceAvailability:    "write downtime of an average partition",
-	metricname.ProduceStall:           "mean longest write stall",
+	metricname.ProduceStall:           "longest write stall",
 }
 
 // describeNinesChange returns a durability of both versions. It omits a lower bound of the baseline that would make

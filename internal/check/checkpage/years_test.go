@@ -53,7 +53,7 @@ func TestCheckShowsTheNinesWithTheOtherHumanError(t *testing.T) {
 	acked, other := lines[1].Text, lines[2].Text
 	hasFigures := strings.HasPrefix(other, "8.35") && strings.Contains(other, "→ 8.21")
 	if !strings.HasSuffix(acked, render.BeforeBeingRead) || !hasFigures ||
-		!strings.HasSuffix(other, render.BeforeBeingRead+", with human error") {
+		!strings.HasSuffix(other, render.BeforeBeingRead+", with human error (wiped disks)") {
 		t.Errorf("got the lines %+v", lines)
 	}
 }

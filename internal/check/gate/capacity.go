@@ -47,6 +47,7 @@ func findOverloads(to *scenarioNode) (findings []Finding) {
 		earlier = append(earlier, measureLoad(l.baseline.spec, aligned)...)
 	}
 
+	const minShownValue = 0.005 // a smaller share is rounded to 0 %
 	reported := map[string]bool{}
 	for _, m := range exceeded {
 		was := lists.Filter(earlier, func(o measure) bool { return o.subject == m.subject && o.unit == m.unit })
@@ -60,7 +61,7 @@ func findOverloads(to *scenarioNode) (findings []Finding) {
 		}
 
 		reported[m.name] = true
-		if len(was) > 0 && was[0].value > 0 && !math.IsInf(was[0].value, 1) {
+		if len(was) > 0 && was[0].value >= minShownValue && !math.IsInf(was[0].value, 1) {
 			m.message += "; before: " + formatMeasure(was[0].value, m.unit)
 		}
 		findings = append(findings, Finding{Severity: SeverityFailure, Message: m.message, Detail: m.detail})

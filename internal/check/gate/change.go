@@ -137,7 +137,7 @@ func (c *ScenarioChange) addRenameNotes(l *scenarioLink) {
 			case len(successors) > 1:
 				if r.newName == successors[0] {
 					split = append(split,
-						r.oldName+" into "+strings.Join(successors[:min(len(successors), maxListedNames)], " + "))
+						r.oldName+" into "+strings.Join(successors[:min(len(successors), maxListedNames)], " and "))
 				}
 			case len(origins) > 1:
 				if r.oldName != r.newName {

@@ -30,7 +30,7 @@ var acceptedRulings = []struct {
 	ruling ruling
 	prefix string
 }{
-	{judgedByObjective, "worse, but left to the objectives: "},
+	{judgedByObjective, "worse, but only an objective can fail the check: "},
 	{tooSmall, "worse, but too little to fail: "},
 	{onlyCost, "higher cost: "},
 }

@@ -309,7 +309,7 @@ const guessedFigure = "it rests on a guessed rate or processing time; supply tho
 
 // findingIfWorse returns the finding for a regression in a row, with only the start of its message.
 func (in *Input) findingIfWorse(analysis scenario.Analysis, r *compare.Row, comparison *compare.Comparison) Finding {
-	const unconfirmed = "the sampled incidents do not confirm it"
+	const unconfirmed = "the difference may be chance, because few incidents were simulated"
 	f := Finding{
 		Severity: SeverityFailure, Message: "worse: ", Detail: describePairedRuns(in.Current.Set.OfAnalysis(analysis)),
 	}

@@ -208,7 +208,7 @@ func describeLargestLossIncrease(before, now *result.YearlyResult, kind *lossKin
 		}
 		if increase := p.Records - was; increase > largest && p.Records > toleratedRatio*was {
 			largest = increase
-			message = fmt.Sprintf("%s: records.%s %s → %s %s",
+			message = fmt.Sprintf("the largest increase is from the incident %q: records.%s %s → %s %s",
 				scenario.FailureCauseTitle(p.Cause), p.Lost, format.ApproximateQuantity(was, "records"),
 				format.ApproximateQuantity(p.Records, "records"),
 				now.DescribePeriod())

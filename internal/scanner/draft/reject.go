@@ -44,7 +44,7 @@ func (b *builder) explainRejection(l origin, p *scenario.Problem) {
 		return
 	}
 
-	text := "not used: " + b.messageOf(p)
+	text := "invalid and left out: " + b.messageOf(p)
 	b.note(l.source, false, "%s", text)
 
 	line := bytes.Split(b.Text, []byte("\n"))[p.Line-1]

@@ -26,6 +26,7 @@ const (
 	// basisComment is followed by a user's PATH=VALUE, basisSeparator, and what the repository had in its place.
 	basisComment   = "# kafkasim given: "
 	basisSeparator = "; the repository has "
+	absentBasis    = "no such setting"
 )
 
 func writeNotes(w *writer.Writer, notes []inventory.Note, hazards []inventory.Hazard) {
@@ -89,13 +90,26 @@ func (f *File) FindNewDoubts(before Earlier, now *scenario.Spec) (all []Doubt) {
 		given, was, _ := strings.Cut(old, basisSeparator)
 		bases := listComments(now.Text, basisComment+given+basisSeparator)
 		if len(bases) > 0 && !slices.Contains(bases, was) {
-			message := fmt.Sprintf("%s may be out of date, because the repository had %s for it, and now has %s. "+
-				"Correct it, or confirm it with --update-baseline", given, was, bases[0])
+			message := fmt.Sprintf(
+				"%s may be out of date, because %s. Correct it, or confirm it with --update-baseline",
+				given,
+				describeChangedBasis(was, bases[0]),
+			)
 			all = append(all, Doubt{Message: message, Effect: WithholdsPass})
 		}
 	}
 
 	return slices.Concat(all, f.doubtNewNotes(before.Text, now.Text), f.doubtUnstatedValues(before, now))
+}
+
+func describeChangedBasis(was, now string) string {
+	switch {
+	case now == absentBasis:
+		return "the repository no longer configures this feature"
+	case was == absentBasis:
+		return "the repository now configures this feature"
+	}
+	return "the repository had " + was + " for it, and now has " + now
 }
 
 // doubtNewNotes reports the notes and hazards that an earlier text lacks.
@@ -197,7 +211,7 @@ func (f *File) doubtUnstatedValues(before Earlier, now *scenario.Spec) (all []Do
 
 	const maxPaths = 6
 	if len(lost) > 0 {
-		message := "the repository no longer states " + format.CommaList(lost, maxPaths, maxPaths-1) +
+		message := "the repository no longer determines " + format.CommaList(lost, maxPaths, maxPaths-1) +
 			". Look for a deleted or misnamed resource, or confirm the change with --update-baseline"
 		all = append(all, Doubt{Message: message, Effect: WithholdsPass})
 	}

@@ -139,7 +139,7 @@ consumers: [{group: billing, members: 5}] # override
 		{"web.yaml:2", "web.yaml:7", ""},
 		{"peak: 50/s", "peak: 33/s", ""},
 		{"acks: all", "acks: 1", "producers.web.config.acks=all may be out of date"},
-		{"partitions: 6 # source: topics.yaml:5", "partitions: 6 # guess: none", "the repository no longer states topics.orders.partitions"},
+		{"partitions: 6 # source: topics.yaml:5", "partitions: 6 # guess: none", "the repository no longer determines topics.orders.partitions"},
 		{"members: 3", "members: 1", "consumers.billing.members=5 may be out of date"},
 		{"[orders] # source", "[orders, audit] # source", "producers.web.rate=5/s may be out of date"},
 	} {

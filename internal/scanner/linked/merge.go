@@ -252,5 +252,5 @@ func describeMissing(isGuess bool) string {
 	if isGuess {
 		return "an unknown value"
 	}
-	return "no such setting"
+	return absentBasis
 }
