@@ -3,6 +3,7 @@ package objectives
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
@@ -32,7 +33,7 @@ func (ev *objectiveEvaluator) findGuesses() (all []limitation) {
 	case len(guessedLoad) > 0 && isInvented:
 		all = append(all, guessedLag(reason, guessedLoad))
 	case len(guessedLoad) > 0:
-		all = append(all, guessedLag("only with guesses", guessedLoad))
+		all = append(all, guessedLag("only with guesses", slices.Concat(guessedLoad, guessedMembers)))
 	case isInvented && (isLag(name) || ev.isDurableOnlyByReads(name)):
 		add(reason)
 	case len(guessedMembers) > 0:

@@ -63,6 +63,10 @@ var effectOfWarning = map[diag.Kind]effect{
 	diag.ProviderQuotaExceeded: {
 		reason: "the traffic exceeds a quota of the provider", metrics: allMetrics, overturnsProofs: true,
 	},
+	diag.HostsAsZones: {
+		reason:  "the manifest's racks are hosts, not zones. If that is intended, add `racks` next to `from`",
+		metrics: allMetrics, overturnsProofs: true,
+	},
 	diag.ClientVersionDiffers: {
 		metrics: allMetrics, overturnsProofs: true, canReachLimit: (*objectiveEvaluator).dependsOnRecords,
 	},

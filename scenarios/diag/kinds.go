@@ -85,6 +85,7 @@ const (
 	BurstCreditsRunOut          Kind = "burst_credits_run_out"
 	LogSizeAssumed              Kind = "log_size_assumed"
 	ZonesNotListed              Kind = "zones_not_listed"
+	HostsAsZones                Kind = "hosts_as_zones"
 	QuorumInOneRack             Kind = "quorum_in_one_rack"
 	MinISRCapped                Kind = "min_isr_capped"
 	TimeoutsConflict            Kind = "timeouts_conflict"

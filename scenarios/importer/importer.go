@@ -26,7 +26,6 @@ type Options struct {
 	ErrorForKey func(pos yamltree.Position, key string, err error)
 	// DetectedClientProblem is why imported files must not select a client library, or "" if they may.
 	DetectedClientProblem string
-	IsStored              bool // see parse.Options
 }
 
 // An Importer holds the state of importing the files of one scenario.
@@ -36,16 +35,15 @@ type Importer struct {
 	FileNames         []string         // base names of the imported files
 	Guesses           []scenario.Guess // durability settings of imported files that could not be used
 	HasDetectedClient bool             // whether an imported file selected a client library
+	KeepsHostRacks    bool             // whether racks that are single hosts count as zones
 
 	options       Options
 	errorCount    int
 	importFailed  bool            // whether a referenced file could not be imported
 	importedFiles []*importedFile // in the order in which they were read
-	// whether racks that are single hosts count as zones, so that a stored scenario whose faults name one still opens
-	keepsHostRacks bool
-	importingPath  string // path of the cluster, topic or client whose file is being imported
-	clusters       map[string]*ClusterFacts
-	catalogs       map[catalogKey]*kafkaconfig.ClientCatalog
+	importingPath string          // path of the cluster, topic or client whose file is being imported
+	clusters      map[string]*ClusterFacts
+	catalogs      map[catalogKey]*kafkaconfig.ClientCatalog
 
 	caveats          messageList     // warnings that the simulation may differ from what the files specify
 	minorWarnings    messageList     // less important warnings, such as skipped Spring profiles

@@ -215,7 +215,8 @@ func (m *manifestImport) translateKafkaTrigger(t *node) {
 	})
 }
 
-// warnAboutKEDAAnnotations warns that KEDA's annotations are not modelled. The parser reports the one named pause.
+// warnAboutKEDAAnnotations warns that KEDA's annotations are not modelled. It skips the annotation in pause, which
+// the parser reports.
 func (r *Importer) warnAboutKEDAAnnotations(annotations *node, pause string) {
 	for _, e := range annotations.EntriesOrNil() {
 		name, isKEDA := strings.CutPrefix(e.Key, keda.AnnotationPrefix)

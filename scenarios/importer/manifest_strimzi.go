@@ -38,7 +38,8 @@ func (r *Importer) importStrimziCluster(cluster *node, name string) {
 		r.importFailed = true
 		return
 	}
-	m := &manifestImport{scenarioNode: cluster, hasZones: strimzi.ZoneAwareness(kafka) != nil || r.keepsHostRacks}
+	m := &manifestImport{scenarioNode: cluster}
+	m.hasZones = r.hasZones(kafka)
 	switch {
 	case kafka != nil:
 		m.translateKafkaResource(kafka)
@@ -82,10 +83,21 @@ func (r *Importer) importStrimziCluster(cluster *node, name string) {
 	*cluster = *merged
 }
 
-// namesRack reports whether the faults of a scenario, or a part of them, refer to a rack.
-func namesRack(n *node) bool {
-	return strings.HasPrefix(n.Text, "rack") || strings.HasPrefix(n.Text, "zone") ||
-		slices.ContainsFunc(n.Values(), namesRack)
+// hasZones reports whether the racks of a Kafka resource count as zones, and warns if they are single hosts.
+func (r *Importer) hasZones(kafka *node) bool {
+	rack := kafka.Use("spec", "kafka", "rack")
+	if rack == nil || strimzi.ZoneAwareness(kafka) != nil {
+		return rack != nil
+	}
+
+	warning := positionedMessage{
+		pos: rack.Position, text: "each host counts as a rack, so all replicas of a partition can be in one zone",
+	}
+	if r.KeepsHostRacks {
+		warning.kind = diag.HostsAsZones
+	}
+	r.addCaveat(warning)
+	return r.KeepsHostRacks
 }
 
 // selectNodePools returns the node pools that belong to a Kafka resource, and the cluster names of
@@ -397,9 +409,7 @@ func (m *manifestImport) setRackCount(pools []placedNodePool, kafka *node) {
 	case m.scenarioNode.Use("zones") != nil: // This alias of racks overrides the manifest.
 	case i >= 0:
 		m.setKey("racks", pools[i].minZoneCount)
-	case rack != nil && !m.hasZones:
-		m.warnings.add(rack.Position, "each host counts as a rack, so all replicas of a partition can be in one zone")
-	case rack != nil && m.scenarioNode.Use("racks") == nil:
+	case m.hasZones && m.scenarioNode.Use("racks") == nil:
 		m.warnings = append(m.warnings, positionedMessage{
 			pos: rack.Position, kind: diag.ZonesNotListed,
 			text: "the manifest is rack-aware but does not list its zones; add their number next to from, " +

@@ -20,8 +20,6 @@ import (
 // Apply imports the files of a scenario's clusters, topics, users and clients, and filters all its config: maps.
 // It reports whether all files could be imported.
 func (r *Importer) Apply(root *yamltree.Node) bool {
-	r.keepsHostRacks = r.options.IsStored && slices.ContainsFunc(root.Get("faults").Values(), namesRack)
-
 	brokers := newSettingFilter(kafkaconfig.BrokerScope)
 	topics := newSettingFilter(kafkaconfig.TopicScope)
 	producers := newSettingFilter(kafkaconfig.ProducerScope)

@@ -99,29 +99,3 @@ func TestImportsSeveralKafkaResourcesFromOneFile(t *testing.T) {
 	_, problems = parseWithFiles(scenarioWithCluster("{from: x}"), files)
 	checkSingleProblem(t, messages, "one cluster", problems)
 }
-
-func TestStoredScenarioKeepsTheHostsThatItsFaultsName(t *testing.T) {
-	t.Parallel()
-	files := []scenario.File{{Name: "x", Text: `kind: Kafka
-spec:
-  kafka:
-    replicas: 3
-    rack: {topologyKey: kubernetes.io/hostname}
-    template: {pod: {topologySpreadConstraints: [{topologyKey: kubernetes.io/hostname, minDomains: 3}]}}
-`}}
-	racksOf := func(text string) int {
-		s, problems := Scenario("s.yaml", []byte(text), Options{ReadFile: ReadFiles(files), IsStored: true})
-		if len(problems) > 0 {
-			t.Fatal(problems)
-		}
-		return len(s.Clusters[0].NamedRacks())
-	}
-
-	text := scenarioWithCluster("{from: x}")
-	if got := racksOf(text); got != 0 {
-		t.Errorf("got %d racks without a fault, want none", got)
-	}
-	if got := racksOf(text + "faults: [{at: 1 s, kind: rack_loss, target: rack 1}]\n"); got != 3 {
-		t.Errorf("got %d racks with the loss of one, want 3", got)
-	}
-}

@@ -43,7 +43,7 @@ type Options struct {
 	// StartsAtZero starts daily curves and traces at their beginning, even if the run then misses their peak.
 	StartsAtZero bool
 	// IsStored marks the scenario of a measurement, part or baseline. It may have a protocol that its client_version
-	// lacks, or a fault on a rack that is a single host. Earlier releases accepted both.
+	// lacks, which earlier releases accepted.
 	IsStored bool
 }
 
@@ -58,6 +58,14 @@ func Scenario(name string, source []byte, o Options) (*scenario.Spec, []scenario
 		withJava, _ := newParser(name, o, problems[0].Message).parseScenario(source, o)
 		if withJava != nil {
 			return withJava, nil
+		}
+	}
+	if len(problems) > 0 && len(r.imports.FileNames) > 0 {
+		// A scenario may need the racks of a manifest although they are hosts. It then opens, but cannot pass.
+		r = newParser(name, o, "")
+		r.imports.KeepsHostRacks = true
+		if withHosts, _ := r.parseScenario(source, o); withHosts != nil {
+			return withHosts, nil
 		}
 	}
 	return spec, problems

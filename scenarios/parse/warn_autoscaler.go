@@ -21,7 +21,7 @@ func (s *resolver) warnAboutAutoscaler(g *scenario.Group, f *rawAutoscaler) {
 	if f.imported.Pause != "" {
 		s.warnCaveat(diag.AutoscalerPaused, f.keyPosition("from"),
 			"the ScaledObject is paused by its annotation %s, which is not simulated. "+
-				"Remove the annotation, or replace the autoscaler with members", f.imported.Pause)
+				"Remove the annotation, or replace the autoscaler with members", keda.AnnotationPrefix+f.imported.Pause)
 	}
 	s.warnAboutTriggerTopics(g, f)
 	if f.hasOwnTriggers() && !g.Autoscaler.HasKafkaTrigger() {

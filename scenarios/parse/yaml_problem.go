@@ -103,7 +103,6 @@ func newParser(name string, o Options, detectedClientProblem string) *parser {
 		Errorf:                r.errorf,
 		ErrorForKey:           r.errorForKey,
 		DetectedClientProblem: detectedClientProblem,
-		IsStored:              o.IsStored,
 	})
 	r.readFile = r.imports.ReadFile
 	return r

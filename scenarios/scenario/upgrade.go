@@ -16,10 +16,14 @@ var (
 		`\{at: [^,\n]+, kind: broker_crash, target: [^,\n]+, duration: 20 s\}) *# suggested[ \t\r]*$`)
 )
 
-// UpgradeComments returns the text of a scenario with today's marks for guesses and suggestions. Each line keeps its
-// number.
+// UpgradeComments returns the text of a scenario with today's marks for guesses, suggestions and notes. Each line keeps
+// its number.
 func UpgradeComments(text string) string {
-	text = strings.NewReplacer("# a guess:", GuessComment, "# a guess", GuessComment).Replace(text)
+	text = strings.NewReplacer(
+		"# a guess:", GuessComment,
+		"# a guess", GuessComment,
+		": not used: ", ": invalid and left out: ",
+	).Replace(text)
 	if strings.Contains(text, "an equal share") { // Searching for a string is far quicker than for a pattern.
 		text = untaggedShareRegex().ReplaceAllString(text, "$1"+ShareTag)
 	}

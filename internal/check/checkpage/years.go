@@ -88,7 +88,7 @@ func SummarizeCheckedYear(y *gate.YearSummary) []gate.YearLine {
 	if all := describeNinesChange(y, allNines, (*result.Set).Metric); all != stored {
 		lines = append(
 			lines,
-			gate.YearLine{Label: "End to end", Text: all + " nines, if failed sends count as lost too"},
+			gate.YearLine{Label: "End to end", Text: all + " nines, counting failed sends and every other loss"},
 		)
 		undelivered := both(describeYearlyLoss, allNines)
 		lines = append(lines, gate.YearLine{Text: undelivered + " records " + period + " never reach a consumer"})

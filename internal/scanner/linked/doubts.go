@@ -17,7 +17,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
-// The comments at the end of a whole scenario record what its values do not show. Baselines store them.
+// The comments at the end of a whole scenario record what its values do not show. Baselines store them,
+// and a note counts as new if its text differs, so a reworded note needs an entry in scenario.UpgradeComments.
 const (
 	unreadComment  = "# kafkasim unread: "      // a note that affects durability
 	noteComment    = "# kafkasim note: "        // any other note on a file
@@ -99,15 +100,19 @@ func (f *File) FindNewDoubts(before Earlier, now *scenario.Spec) (all []Doubt) {
 		}
 	}
 
-	return slices.Concat(all, f.doubtNewNotes(before.Text, now.Text), f.doubtUnstatedValues(before, now))
+	return slices.Concat(
+		all,
+		f.doubtNewNotes(scenario.UpgradeComments(before.Text), now.Text),
+		f.doubtUnstatedValues(before, now),
+	)
 }
 
 func describeChangedBasis(was, now string) string {
 	switch {
 	case now == absentBasis:
-		return "the repository no longer configures this feature"
+		return "the repository no longer has the related setting"
 	case was == absentBasis:
-		return "the repository now configures this feature"
+		return "the repository now has the related setting"
 	}
 	return "the repository had " + was + " for it, and now has " + now
 }

@@ -235,7 +235,7 @@ type Autoscaler struct {
 	Workload        string // the name in scaleTargetRef
 	Namespace       string // "" if the definition has none
 	Servers         string // the bootstrapServers of its first trigger, if it states them
-	Pause           string // the annotation that keeps it from adding pods, or ""
+	Pause           string // the annotation that keeps it from adding pods, with its value, or ""
 	configfile.Location
 	// Settings holds the keys of a scenario's autoscaler, if the resource is the output of a deployment tool.
 	Settings []Property

@@ -142,7 +142,7 @@ func (r *reader) importScaledObject(n *yamltree.Node) {
 		Settings:  r.renderedAutoscalerSettings(n),
 		Namespace: n.TextAt("metadata", "namespace"),
 		Servers:   targets[0].Servers,
-		Pause:     keda.FindPause(n),
+		Pause:     describePause(n),
 	}
 	for _, t := range targets {
 		switch topic := configfile.ValueAt(t.Topic); {
@@ -154,6 +154,15 @@ func (r *reader) importScaledObject(n *yamltree.Node) {
 		}
 	}
 	r.Autoscalers = append(r.Autoscalers, a)
+}
+
+// describePause returns the annotation that pauses a ScaledObject, with its value, or "".
+func describePause(n *yamltree.Node) string {
+	name := keda.FindPause(n)
+	if name == "" {
+		return ""
+	}
+	return name + ": " + formatFlow(keda.Annotation(n, name))
 }
 
 func scaleTargetOf(autoscaler *yamltree.Node) string {
