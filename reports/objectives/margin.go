@@ -29,7 +29,7 @@ func (ev *objectiveEvaluator) margins(h *harmLimit, out objectiveOutcome) []limi
 		return nil
 	}
 	highest = max(highest, evidence.HighestOnRealKafka(ev.results.Plane, h.metrics[0], harm))
-	reason := ev.describeRealHarm(h, highest) + ", and a simulation of every request may miss the limit"
+	reason := ev.describeRealHarm(h, highest) + ", so it may miss the limit, and no detailed run has ruled that out"
 	if harm == 0 && ev.metric.Kind == result.Count {
 		reason = "no detailed run has confirmed that it is 0"
 	}

@@ -65,7 +65,7 @@ func measures(hoursUnit string) []measure {
 		{metric: metricname.DurabilityAckedNines, title: "nines before being read", role: jsonOnly, hasYear: true},
 		{metric: metricname.DurabilityEndToEndNines, title: "end-to-end nines", role: jsonOnly},
 		{metric: silentLoss, title: "records lost without an error", labelKey: topic, hasYear: true, sumOf: silent},
-		{metric: metricname.RecordsTruncated, title: "records removed from the log", role: minor, hasYear: true},
+		{metric: metricname.RecordsTruncated, title: "records removed, read or not", role: minor, hasYear: true},
 		{metric: rejectedLoss, title: "failed sends", labelKey: topic, hasYear: true, sumOf: rejected},
 		{metric: allLosses, title: "lost records", role: jsonOnly, sumOf: result.LostRecordMetricNames},
 		{metric: metricname.RecordsLostAcked, title: "acked records lost", role: jsonOnly},

@@ -435,7 +435,7 @@ func (t *Table) addCapacityNotes() {
 		}
 		if len(r.behindWithoutZone) > 0 {
 			groups := format.List(r.behindWithoutZone)
-			texts = append(texts, "Without a zone's pods, the lag of "+groups+" grows at the peak.")
+			texts = append(texts, "If a zone fails at the peak, the remaining pods of "+groups+" fall behind.")
 		}
 		return texts
 	}

@@ -221,7 +221,11 @@ func (f *File) doubtUnstatedValues(before Earlier, now *scenario.Spec) (all []Do
 		all = append(all, Doubt{Message: message, Effect: WithholdsPass})
 	}
 	if len(added) > 0 {
-		message := "guessed: " + format.CommaList(added, maxPaths, maxPaths-1) + ". Enter your figures in " + f.name
+		message := "guessed: " + format.CommaList(
+			added,
+			maxPaths,
+			maxPaths-1,
+		) + ". To replace a guess, add its key to " + f.name
 		all = append(all, Doubt{Message: message})
 	}
 	return all

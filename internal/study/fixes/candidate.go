@@ -29,7 +29,7 @@ type candidate struct {
 	variants map[int]*variant // by rung; nil if the changed scenario is invalid
 	trials   map[int]*trial   // by rung
 	isSpent  bool             // whether the search has finished with it
-	// isOutOfBudget is true if the work ran out before one of its variants was parsed, which may thus be valid.
+	// isOutOfBudget is true if the work ran out before a variant that may help was parsed or confirmed.
 	isOutOfBudget bool
 	// rejectedAction describes a variant that is valid, but cannot be deployed. It is "" if there is none.
 	rejectedAction string

@@ -45,10 +45,16 @@ func (r *round) confirmSmallest(ctx context.Context, c *candidate, probed int) *
 			break
 		}
 	}
-	if rung < probed && st == nil && c.hasPostponed && r.canConfirmAgain() {
-		return r.confirm(ctx, c, probed)
+	if rung == probed || st != nil || !c.hasPostponed {
+		return st
 	}
-	return st
+
+	// A value that only just keeps up is no evidence against the probed one, so that may overrun the budget.
+	if r.rerunner.RunsWithinLimit() < r.leastConfirmationRuns() {
+		c.isOutOfBudget = true
+		return nil
+	}
+	return r.confirm(ctx, c, probed)
 }
 
 func (r *round) canConfirmAgain() bool {

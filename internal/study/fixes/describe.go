@@ -538,6 +538,6 @@ func describePreventedLoss(st *step, m rerun.Measure) string {
 	if isLoss(m.Metric) || countsAckedLoss(m) || before == 0 || after > before/2 {
 		return ""
 	}
-	return ". Lost records fall from " + format.RoundedCount(before/runs) + " to " + format.RoundedCount(after/runs) +
-		" per run"
+	return ". Failed sends and other losses fall from " + format.RoundedCount(before/runs) + " to " +
+		format.RoundedCount(after/runs) + " per run"
 }

@@ -408,9 +408,17 @@ func (s *durabilitySearch) testOwnRuns(ctx context.Context, v *variant) error {
 func (st *step) describeAction() string { return st.candidate.describeAction(st.rung) }
 
 func describeActions(steps []*step) string {
-	actions := lists.Map(steps, (*step).describeAction)
+	text := steps[0].describeAction()
+	for i, st := range steps[1:] {
+		separator := ", and "
+		if hasConflict(steps[i].candidate.overridesAt(steps[i].rung), st.candidate.overridesAt(st.rung)) {
+			separator = ". Then " // The step starts from a value that the previous one has set.
+		}
+		text += separator + st.describeAction()
+	}
+
 	_, addition := describeAddedBrokers(steps[0].round.from.spec, steps[len(steps)-1].variant.spec)
-	return strings.Join(actions, ", and ") + addition
+	return text + addition
 }
 
 // describe returns all changes of a test as one fix.
@@ -437,7 +445,7 @@ func (s *durabilitySearch) describe(t *safeguardTest) result.Fix {
 
 	var sentences []string
 	for _, st := range t.steps {
-		_, tradeOff, namedKeys := st.candidate.describe(st.rung, st.round.from.spec, st.variant.spec)
+		_, tradeOff, namedKeys := st.candidate.describe(st.rung, s.spec, v.spec)
 		if len(sentences) > 0 {
 			tradeOff = format.Capitalize(tradeOff)
 		}
@@ -453,7 +461,9 @@ func (s *durabilitySearch) describe(t *safeguardTest) result.Fix {
 		fix.USDPerMonth = math.Round(price)
 		sentences = append(sentences, "Cost: "+describeClusterPrice(price))
 	}
-	fix.TradeOff = joinSentences(sentences...)
+
+	// Each step that adds replicas names all added brokers.
+	fix.TradeOff = joinSentences(lists.Distinct(strings.Split(joinSentences(sentences...), ". "))...)
 	return fix
 }
 

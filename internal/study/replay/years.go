@@ -4,11 +4,13 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/progress"
@@ -142,11 +144,14 @@ func YearlyCause(ctx context.Context, year *result.Set, verdicts []result.Object
 // addYearlyCause adds the cause of a metric in an incident. If the incident does not show the problem, the cause of
 // a failed objective is the kind of incident.
 func addYearlyCause(set *result.Set, sample *models.RecordedIncident, metric string) {
-	incident := result.RenameRandomFault(sample.Cause.Description, set.About.RackNoun())
+	kind, _, _ := strings.Cut(sample.Cause.Description, " (") // The rest describes how the replay was shortened.
+	incident := result.RenameRandomFault(scenario.FailureCauseTitle(kind), set.About.RackNoun())
 	cause := &result.Cause{
-		Metric: metric, Subject: metric, Run: 1, Title: "It did not occur in this incident.",
-		Why: fmt.Sprintf("the main cause of %s is “%s”, but only some of these incidents have that effect",
-			metric, incident),
+		Metric:  metric,
+		Subject: metric,
+		Run:     1,
+		Title:   "It did not occur in this incident.",
+		Why: "the main cause is “" + incident + "”, but only some of these incidents have that effect",
 	}
 	if e := explain.SampledIncident(sample.Log, sample.Results, metric); e != nil {
 		cause = e.Cause()
