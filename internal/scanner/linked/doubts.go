@@ -221,11 +221,8 @@ func (f *File) doubtUnstatedValues(before Earlier, now *scenario.Spec) (all []Do
 		all = append(all, Doubt{Message: message, Effect: WithholdsPass})
 	}
 	if len(added) > 0 {
-		message := "guessed: " + format.CommaList(
-			added,
-			maxPaths,
-			maxPaths-1,
-		) + ". To replace a guess, add its key to " + f.name
+		paths := format.CommaList(added, maxPaths, maxPaths-1)
+		message := "guessed: " + paths + ". To replace a guess, add its key to " + f.name
 		all = append(all, Doubt{Message: message})
 	}
 	return all

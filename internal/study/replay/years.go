@@ -151,7 +151,7 @@ func addYearlyCause(set *result.Set, sample *models.RecordedIncident, metric str
 		Subject: metric,
 		Run:     1,
 		Title:   "It did not occur in this incident.",
-		Why: "the main cause is “" + incident + "”, but only some of these incidents have that effect",
+		Why:     "the main cause is “" + incident + "”, but only some of these incidents have that effect",
 	}
 	if e := explain.SampledIncident(sample.Log, sample.Results, metric); e != nil {
 		cause = e.Cause()
