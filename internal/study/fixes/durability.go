@@ -408,17 +408,17 @@ func (s *durabilitySearch) testOwnRuns(ctx context.Context, v *variant) error {
 func (st *step) describeAction() string { return st.candidate.describeAction(st.rung) }
 
 func describeActions(steps []*step) string {
-	text := steps[0].describeAction()
+	parts := []string{steps[0].describeAction()}
 	for i, st := range steps[1:] {
 		separator := ", and "
 		if hasConflict(steps[i].candidate.overridesAt(steps[i].rung), st.candidate.overridesAt(st.rung)) {
 			separator = ". Then " // The step starts from a value that the previous one has set.
 		}
-		text += separator + st.describeAction()
+		parts = append(parts, separator, st.describeAction())
 	}
 
 	_, addition := describeAddedBrokers(steps[0].round.from.spec, steps[len(steps)-1].variant.spec)
-	return text + addition
+	return strings.Join(parts, "") + addition
 }
 
 // describe returns all changes of a test as one fix.
