@@ -84,7 +84,10 @@ func TestOnlyFilledValuesStopBeingGuesses(t *testing.T) {
 
 func TestOwnValuesExtendTheRepository(t *testing.T) {
 	t.Parallel()
-	_, got := mustComplete(t, testDraft, header+`cluster: {racks: 3, hardware: m7g.large, brokers: 3}
+	_, got := mustComplete(t, testDraft, header+`cluster:
+  racks: 3 # override
+  hardware: m7g.large
+  brokers: 3
 producers:
   - name: legacy # override
     topic: audit
@@ -115,7 +118,9 @@ func TestProblemsPointAtTheUsersLine(t *testing.T) {
 		{header + "producers:\n- {rate: 5/s}", ":5:3: producers: the entry has no name"},
 		{header + "producers:\n- name: web\n  rate: fast", ":6:9: rate"},
 		{header + "producers: 3", ":4:1: producers is"},
-		{header + "cluster: {racks: 3}\nseed: x", ":5:7: seed"},
+		{header + "cluster: {racks: 3} # override\nseed: x", ":5:7: seed"},
+		{header + "cluster: {racks: 3}", ":4:11: cluster.racks: no rack awareness was found"},
+		{header + "cluster: {zones: [a, b]}", ":4:11: cluster.zones: no rack awareness was found"},
 		{"scenario: s\nduration: 1 min\nrepository: {path: ., env: prod}", ":3:23: repository: env is not valid"},
 		{"scenario: s\nduration: 1 min\nrepository:", ":3:1: repository: the path is missing"},
 		{"{scenario: s, repository: .}", ":1:15: repository: each top-level key must start its own line"},
@@ -125,6 +130,20 @@ func TestProblemsPointAtTheUsersLine(t *testing.T) {
 		_, _, problems := complete(testDraft, c.own)
 		if len(problems) == 0 || !strings.HasPrefix(problems[0].Error(), "kafka/s.yaml"+c.want) {
 			t.Errorf("%s\nhas the problems %v, want %s", c.own, problems, c.want)
+		}
+	}
+}
+
+func TestOwnZonesDoNotReplaceThoseOfTheRepository(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ cluster, own string }{
+		{"brokers: [{rack: a}, {rack: a}, {rack: a}]", "racks: 3"},
+		{"racks: 2 # source: values.yaml:3\n  brokers: 3", "zones: [a, b, c]"},
+	} {
+		draft := strings.Replace(testDraft, "brokers: 3", c.cluster, 1)
+		_, _, problems := complete(draft, header+"cluster: {"+c.own+"}")
+		if len(problems) != 1 || !strings.Contains(problems[0].Message, overrideComment) {
+			t.Errorf("%s beside %s has the problems %v", c.own, c.cluster, problems)
 		}
 	}
 }

@@ -25,6 +25,7 @@ type merger struct {
 	*File
 	draftLines []string
 	bases      []string // see basisComment
+	cluster    *node    // the repository's cluster, after the draft's imports
 }
 
 // Complete returns the whole scenario, or adds to f.Problems. draft is the scenario of the repository, notes list what
@@ -33,6 +34,7 @@ func (f *File) Complete(draft []byte, notes []inventory.Note, hazards []inventor
 	m := &merger{File: f, draftLines: strings.Split(string(draft), "\n")}
 	found, _ := scenariotree.Read(draft) // A draft is valid.
 	imported := parse.EffectiveTree(f.name, draft, parse.Options{ReadFile: read})
+	m.cluster = imported.Get("cluster")
 
 	var w writer.Writer
 	for _, key := range mergedSections {
@@ -111,9 +113,12 @@ func (m *merger) merge(path string, own, found entry, imported *node) entry {
 		source = imported.ImportedFrom
 	}
 
-	switch {
+	switch zoneConflict := m.findZoneConflict(path); {
+	case zoneConflict != "" && !isOverride:
+		m.errorf(own.Position, "%s: %s; delete this value, or end its line with %q to use it anyway",
+			path, zoneConflict, overrideComment)
 	case theirs == nil, isGuess && source == "":
-		if strings.HasPrefix(path, "cluster.") { // A number of racks is void once the manifest drops rack awareness.
+		if strings.HasPrefix(path, "cluster.") { // The value may be void once the repository changes.
 			m.addBasis(path, own.Value, describeMissing(isGuess))
 		}
 	case isGuess, isOverride:
@@ -129,6 +134,20 @@ func (m *merger) merge(path string, own, found entry, imported *node) entry {
 			path, formatFlow(theirs), cmp.Or(source, " in the repository"), overrideComment)))
 	}
 	return own
+}
+
+// findZoneConflict returns why the user's value at a path would hide where the repository puts the replicas, or "".
+func (m *merger) findZoneConflict(path string) string {
+	switch {
+	case path != "cluster.racks" && path != "cluster.zones":
+	case len(m.cluster.ItemsAt("brokers")) > 0:
+		return "the repository assigns each broker to its zone"
+	case m.cluster.Get("racks") == nil:
+		return "no rack awareness was found in the repository, so all replicas can be in one zone"
+	case path == "cluster.zones":
+		return "only the key racks is compared with the repository"
+	}
+	return ""
 }
 
 // mergeEntries applies the user's entries to the map found.
