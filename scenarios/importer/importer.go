@@ -35,7 +35,8 @@ type Importer struct {
 	FileNames         []string         // base names of the imported files
 	Guesses           []scenario.Guess // durability settings of imported files that could not be used
 	HasDetectedClient bool             // whether an imported file selected a client library
-	KeepsHostRacks    bool             // whether racks that are single hosts count as zones
+	HasHostRacks      bool             // whether the racks of an imported cluster are single hosts
+	KeepsHostRacks    bool             // whether such racks count as zones
 
 	options       Options
 	errorCount    int

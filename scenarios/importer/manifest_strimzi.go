@@ -90,6 +90,7 @@ func (r *Importer) hasZones(kafka *node) bool {
 		return rack != nil
 	}
 
+	r.HasHostRacks = true
 	warning := positionedMessage{
 		pos: rack.Position, text: "each host counts as a rack, so all replicas of a partition can be in one zone",
 	}

@@ -51,32 +51,51 @@ type Options struct {
 // nil and every problem of the file, in file order. Messages refer to the file by name. Features
 // that a model cannot simulate are listed in Spec.Unsupported.
 func Scenario(name string, source []byte, o Options) (*scenario.Spec, []scenario.Problem) {
-	r := newParser(name, o, "")
-	spec, problems := r.parseScenario(source, o)
-	if len(problems) > 0 && r.imports.HasDetectedClient {
-		// A detected client must not make a scenario invalid, so the Java client is simulated with a caveat.
-		withJava, _ := newParser(name, o, problems[0].Message).parseScenario(source, o)
-		if withJava != nil {
-			return withJava, nil
-		}
-	}
-	if len(problems) > 0 && len(r.imports.FileNames) > 0 {
-		// A scenario may need the racks of a manifest although they are hosts. It then opens, but cannot pass.
-		r = newParser(name, o, "")
-		r.imports.KeepsHostRacks = true
-		if withHosts, _ := r.parseScenario(source, o); withHosts != nil {
-			return withHosts, nil
-		}
-	}
-	return spec, problems
+	a := parseWithFallbacks(name, source, o)
+	return a.spec, a.problems
 }
 
 // EffectiveTree returns the keys of a valid scenario after its overrides and imports.
 // A key that the tree lacks has its default.
 func EffectiveTree(name string, source []byte, o Options) *yamltree.Node {
-	r := newParser(name, o, "")
-	r.parseScenario(source, o)
-	return r.root
+	return parseWithFallbacks(name, source, o).parser.root
+}
+
+// An attempt is the outcome of parsing a scenario once. Its spec is nil if it has problems.
+type attempt struct {
+	parser   *parser
+	spec     *scenario.Spec
+	problems []scenario.Problem
+}
+
+// parseWithFallbacks parses a scenario again if it needs the racks of a manifest although they are single hosts. It then
+// opens, but cannot pass.
+func parseWithFallbacks(name string, source []byte, o Options) attempt {
+	first := parseWithAnyClient(name, source, o, false)
+	if first.spec == nil && first.parser.imports.HasHostRacks {
+		if withHosts := parseWithAnyClient(name, source, o, true); withHosts.spec != nil {
+			return withHosts
+		}
+	}
+	return first
+}
+
+// parseWithAnyClient falls back to the Java client, with a caveat, if a detected client makes a scenario invalid.
+func parseWithAnyClient(name string, source []byte, o Options, keepsHostRacks bool) attempt {
+	try := func(clientProblem string) attempt {
+		r := newParser(name, o, clientProblem)
+		r.imports.KeepsHostRacks = keepsHostRacks
+		spec, problems := r.parseScenario(source, o)
+		return attempt{r, spec, problems}
+	}
+
+	first := try("")
+	if first.spec == nil && first.parser.imports.HasDetectedClient {
+		if withJava := try(first.problems[0].Message); withJava.spec != nil {
+			return withJava
+		}
+	}
+	return first
 }
 
 func (r *parser) parseScenario(source []byte, o Options) (*scenario.Spec, []scenario.Problem) {
