@@ -16,14 +16,16 @@ var (
 		`\{at: [^,\n]+, kind: broker_crash, target: [^,\n]+, duration: 20 s\}) *# suggested[ \t\r]*$`)
 )
 
+// unusedValueRegex matches the former wording of a note on an invalid value.
+var unusedValueRegex = regex.Lazy(`(?m)^(# kafkasim (?:note|unread): .*?): not used: `)
+
 // UpgradeComments returns the text of a scenario with today's marks for guesses, suggestions and notes. Each line keeps
 // its number.
 func UpgradeComments(text string) string {
-	text = strings.NewReplacer(
-		"# a guess:", GuessComment,
-		"# a guess", GuessComment,
-		": not used: ", ": invalid and left out: ",
-	).Replace(text)
+	text = strings.NewReplacer("# a guess:", GuessComment, "# a guess", GuessComment).Replace(text)
+	if strings.Contains(text, ": not used: ") {
+		text = unusedValueRegex().ReplaceAllString(text, "$1: invalid and left out: ")
+	}
 	if strings.Contains(text, "an equal share") { // Searching for a string is far quicker than for a pattern.
 		text = untaggedShareRegex().ReplaceAllString(text, "$1"+ShareTag)
 	}
