@@ -85,12 +85,6 @@ func labelSample(log *eventlog.Log, x *impact.Incident) {
 	}
 }
 
-// An IncidentCause describes a kind of incident and its expected number per run.
-type IncidentCause struct {
-	Description         string
-	ExpectedCountPerRun float64
-}
-
 // A YearlyStudy gives access to the incidents behind a result of the yearly model.
 type YearlyStudy struct{ study *years.Study }
 
@@ -106,7 +100,7 @@ func StudyOf(year *result.Set) *YearlyStudy {
 type RecordedIncident struct {
 	Log     *eventlog.Log
 	Results *result.Set // of that one run, with the names of Log.Spec
-	Cause   IncidentCause
+	Cause   years.Cause
 }
 
 // RecordTypicalIncident finds the kind of incident that contributes most to a metric, and records a typical
@@ -127,7 +121,7 @@ func (y *YearlyStudy) RecordTypicalIncident(ctx context.Context, metric string) 
 	if err := builder.Add(replication); err != nil {
 		return nil, err
 	}
-	return &RecordedIncident{log, builder.Build(), IncidentCause{replay.Cause, replay.ExpectedCountPerRun}}, nil
+	return &RecordedIncident{log, builder.Build(), replay.Cause}, nil
 }
 
 // restoreNames gives the metrics, waits and ways of a scaled-down scenario's run the names of the full scenario.

@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/impact"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/playback"
+	"github.com/kafkasim/kafkasim/models/years"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
@@ -56,13 +57,13 @@ func RecordFlowScene(ctx context.Context, spec *scenario.Spec, options Options, 
 }
 
 // RecordTypicalScene is like RecordTypicalIncident, but returns a Recording.
-func (y *YearlyStudy) RecordTypicalScene(ctx context.Context, metric string) (*Recording, IncidentCause, error) {
+func (y *YearlyStudy) RecordTypicalScene(ctx context.Context, metric string) (*Recording, years.Cause, error) {
 	replay, err := y.study.ReplayTypicalIncident(ctx, metric)
 	if err != nil || replay == nil {
-		return nil, IncidentCause{}, err
+		return nil, years.Cause{}, err
 	}
 	recording, err := recordBatchScene(ctx, replay.Replay)
-	return recording, IncidentCause{replay.Cause, replay.ExpectedCountPerRun}, err
+	return recording, replay.Cause, err
 }
 
 func recordBatchScene(ctx context.Context, replay *impact.Replay) (*Recording, error) {

@@ -16,8 +16,14 @@ import (
 // A Replay is an incident that can be simulated again for inspection.
 type Replay struct {
 	*impact.Replay
-	Cause               string
-	ExpectedCountPerRun float64 // expected number of such incidents per run
+	Cause Cause
+}
+
+// A Cause describes a kind of incident and its expected number per run.
+type Cause struct {
+	Name                string
+	Description         string // the name, and how the replay was shortened
+	ExpectedCountPerRun float64
 }
 
 // ReplayTypicalIncident returns a typical incident of the kind that contributes most to a metric,
@@ -35,8 +41,7 @@ func (s *Study) ReplayTypicalIncident(ctx context.Context, metric string) (*Repl
 	if spec, note := s.layout.replaySpec(x); spec != nil {
 		return &Replay{
 			&impact.Replay{Spec: spec, SpecWithOriginalNames: spec, RunIndex: x.runIndex},
-			k.describe(note),
-			k.expectedCountPerRun,
+			k.causeWithNote(note),
 		}, nil
 	}
 	drawn, err := s.layout.flowModelWithFaults(x.faults,
@@ -45,11 +50,7 @@ func (s *Study) ReplayTypicalIncident(ctx context.Context, metric string) (*Repl
 		return nil, err
 	}
 	replay, err := s.Sampler.Replay(ctx, drawn.Incident, drawn.SampleIndex)
-	return &Replay{
-		replay,
-		k.describe("on a smaller cluster with the same hardware"),
-		k.expectedCountPerRun,
-	}, err
+	return &Replay{replay, k.causeWithNote("on a smaller cluster with the same hardware")}, err
 }
 
 // mainCauseOf returns the kind of incident that contributes most to a column, and a typical incident. Both are nil if
@@ -113,13 +114,13 @@ func (s *Study) exampleOf(loss *logLoss, column int) *incident {
 	return x
 }
 
-// describe returns the name of this kind of incident, followed by note in parentheses if note is
-// not empty.
-func (k *incidentClass) describe(note string) string {
-	if note == "" {
-		return k.name
+// causeWithNote returns this kind of incident as the cause of a replay. The note may be empty.
+func (k *incidentClass) causeWithNote(note string) Cause {
+	c := Cause{Name: k.name, Description: k.name, ExpectedCountPerRun: k.expectedCountPerRun}
+	if note != "" {
+		c.Description += " (" + note + ")"
 	}
-	return k.name + " (" + note + ")"
+	return c
 }
 
 // typicalIncident returns the simulated incident of kind k whose impact on the given metric column

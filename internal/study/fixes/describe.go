@@ -21,7 +21,7 @@ func (s *search) describeSeries(series []*step) (all []result.Fix) {
 	for i, st := range series {
 		m := st.measureOf()
 		c := st.candidate
-		setting, tradeOff, namedKeys := c.describe(st.rung, st.round.from.spec, st.variant.spec)
+		setting, sentences, namedKeys := c.describe(st.rung, st.round.from.spec, st.variant.spec)
 		fix := result.Fix{
 			Setting: setting, Overrides: flagsOf(s.spec, st.variant), StepNumber: i + 1,
 			Class: rankOfSeries(series[:i+1]).class(), Effect: s.measureEffect(st, m),
@@ -37,7 +37,7 @@ func (s *search) describeSeries(series []*step) (all []result.Fix) {
 		fix.Improvement = describeEffect(fix.Effect, m, s.describeTestRuns(st, m)) + describePreventedLoss(st, m)
 
 		furtherFlags := c.describeFurtherFlags(st.rung, fix.Overrides, namedKeys)
-		sentences := []string{tradeOff, furtherFlags, describeAckLatency(st), describeDependency(st)}
+		sentences = append(sentences, furtherFlags, describeAckLatency(st), describeDependency(st))
 		if c.class == result.PaidFix {
 			sentences = append(sentences, cmp.Or(describeCost(st), s.describeConsumerHours(st)))
 		}
@@ -117,9 +117,9 @@ func describeKeys(keys []string, valuesByKey map[string][]string) string {
 
 // describe returns the change at a rung, followed by a colon and its benefit, and the trade-off. Both name the
 // brokers that come with a higher replication factor. namedKeys are the further keys that they mention.
-func (c *candidate) describe(rung int, before, after *scenario.Spec) (text, tradeOff string, namedKeys []string) {
+func (c *candidate) describe(rung int, before, after *scenario.Spec) (text string, tradeOffs, namedKeys []string) {
 	text = c.describeAction(rung)
-	tradeOff = c.describeTradeOff()
+	tradeOffs = []string{c.describeTradeOff()}
 	namedKeys = slices.Clone(c.namedKeys)
 
 	brokers, addition := describeAddedBrokers(before, after)
@@ -127,17 +127,17 @@ func (c *candidate) describe(rung int, before, after *scenario.Spec) (text, trad
 	if brokers > 0 && addsReplicas {
 		namedKeys = append(namedKeys, "brokers", "racks")
 		text += addition
-		tradeOff += ". You also run and pay for " + format.Count(brokers, "more broker")
+		tradeOffs = append(tradeOffs, "You also run and pay for "+format.Count(brokers, "more broker"))
 	}
 
 	if addsReplicas && c.tradeOff != extraReplica {
-		tradeOff = joinSentences(tradeOff, "Another replica needs a reassignment, and more disk space")
+		tradeOffs = append(tradeOffs, "Another replica needs a reassignment, and more disk space")
 	}
 
 	if c.benefit != "" {
 		text += ": " + c.benefit
 	}
-	return text, tradeOff, namedKeys
+	return text, tradeOffs, namedKeys
 }
 
 // describeAddedBrokers returns the brokers that a fix adds, and a clause for its action, which is empty if there are none.

@@ -445,11 +445,12 @@ func (s *durabilitySearch) describe(t *safeguardTest) result.Fix {
 
 	var sentences []string
 	for _, st := range t.steps {
-		_, tradeOff, namedKeys := st.candidate.describe(st.rung, s.spec, v.spec)
+		_, tradeOffs, namedKeys := st.candidate.describe(st.rung, s.spec, v.spec)
 		if len(sentences) > 0 {
-			tradeOff = format.Capitalize(tradeOff)
+			tradeOffs = lists.Map(tradeOffs, format.Capitalize)
 		}
-		sentences = append(sentences, tradeOff, st.candidate.describeFurtherFlags(st.rung, fix.Overrides, namedKeys))
+		sentences = append(sentences, tradeOffs...)
+		sentences = append(sentences, st.candidate.describeFurtherFlags(st.rung, fix.Overrides, namedKeys))
 	}
 	if len(v.runs) > 0 {
 		whole := *t.steps[0]
@@ -463,7 +464,7 @@ func (s *durabilitySearch) describe(t *safeguardTest) result.Fix {
 	}
 
 	// Each step that adds replicas names all added brokers.
-	fix.TradeOff = joinSentences(lists.Distinct(strings.Split(joinSentences(sentences...), ". "))...)
+	fix.TradeOff = joinSentences(lists.Distinct(sentences)...)
 	return fix
 }
 

@@ -386,11 +386,12 @@ func Suggest(spec *scenario.Spec, set *result.Set, subject *result.Subject) (all
 	for _, c := range suggested {
 		rung := (c.top + 1) / 2
 		if v := c.variantAt(original, rung); v != nil {
-			setting, tradeOff, namedKeys := c.describe(rung, spec, v.spec)
+			setting, tradeOffs, namedKeys := c.describe(rung, spec, v.spec)
 			flags := flagsOf(spec, v)
+			tradeOffs = append(tradeOffs, c.describeFurtherFlags(rung, flags, namedKeys))
 			all = append(all, result.Fix{
 				Setting:       setting,
-				TradeOff:      joinSentences(tradeOff, c.describeFurtherFlags(rung, flags, namedKeys)),
+				TradeOff:      joinSentences(tradeOffs...),
 				Overrides:     flags,
 				Class:         c.class,
 				NeedsHardware: c.class == result.PaidFix,

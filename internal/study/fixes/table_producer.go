@@ -408,8 +408,8 @@ func bufferForOutage(t *target, seconds float64) overrides {
 
 func durabilitySettings() []setting {
 	// Source: ConfigurationControlManager.maybeGenerateElrSafetyRecords.
-	const elrMinimum = "min.insync.replicas must first be set as a cluster-wide default, or the controller's value, " +
-		"1 by default, replaces those of the brokers"
+	const elrMinimum = "you must first set min.insync.replicas for the whole cluster with kafka-configs.sh, because " +
+		"Kafka then ignores the value in each broker's configuration"
 	const elrBenefit = "a replica that has all acknowledged records then leads, even if it has left the ISR"
 
 	leaderLoss := ways{
@@ -465,8 +465,9 @@ func durabilitySettings() []setting {
 				}
 				return action
 			},
-			benefit:  elrBenefit,
-			tradeOff: "it needs an upgrade of the brokers, and " + elrMinimum,
+			benefit:   elrBenefit,
+			tradeOff:  "it needs an upgrade of the brokers, and " + elrMinimum,
+			namedKeys: []string{"kafka"},
 		},
 		{
 			ways:      ways{way.MachineLoss, way.LastKnownLeader},

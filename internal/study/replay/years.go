@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -144,8 +143,7 @@ func YearlyCause(ctx context.Context, year *result.Set, verdicts []result.Object
 // addYearlyCause adds the cause of a metric in an incident. If the incident does not show the problem, the cause of
 // a failed objective is the kind of incident.
 func addYearlyCause(set *result.Set, sample *models.RecordedIncident, metric string) {
-	kind, _, _ := strings.Cut(sample.Cause.Description, " (") // The rest describes how the replay was shortened.
-	incident := result.RenameRandomFault(scenario.FailureCauseTitle(kind), set.About.RackNoun())
+	incident := result.RenameRandomFault(scenario.FailureCauseTitle(sample.Cause.Name), set.About.RackNoun())
 	cause := &result.Cause{
 		Metric:  metric,
 		Subject: metric,
