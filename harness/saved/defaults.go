@@ -24,7 +24,7 @@ func listDefaults(spec *scenario.Spec) (all []scenario.Override) {
 				}
 
 				key := "config." + s.OwnName
-				if s.IsSize {
+				if s.IsScenarioKey {
 					key = s.Name
 				} else if component.DefaultsSource == scenario.FranzGo.DisplayName() && strings.Contains(s.Name, "_") {
 					key = "client_options." + s.Name

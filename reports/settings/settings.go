@@ -59,7 +59,7 @@ func Filter(all []scenario.ComponentSettings, wanted []string) []scenario.Compon
 			settings := slices.DeleteFunc(slices.Clone(owner.Settings), func(e scenario.EffectiveSetting) bool {
 				return !slices.ContainsFunc(wanted, func(w string) bool {
 					return w == e.Name || w == e.OwnName ||
-						(e.IsSize && strings.HasPrefix(path+"."+e.Name+".", w+".")) ||
+						(e.IsScenarioKey && strings.HasPrefix(path+"."+e.Name+".", w+".")) ||
 						strings.HasPrefix(path+".config."+e.Name+".", w+".") ||
 						strings.HasPrefix(path+".config."+e.OwnName+".", w+".")
 				})

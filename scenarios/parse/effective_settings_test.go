@@ -154,7 +154,7 @@ func TestEffectiveSettingsMatchSimulatedValues(t *testing.T) {
 				e.Name == "members" && e.Value == "0",                                // Only an autoscaler starts a group without members.
 				e.Name == "max.poll.records" && e.Value == fmt.Sprint(math.MaxInt64): // franz-go has no limit.
 				continue
-			case e.IsSize:
+			case e.IsScenarioKey:
 				path = owner.ComponentPaths[0] + "." + e.Name
 			case strings.Contains(e.Name, "_"):
 				path = fmt.Sprintf("%s.client_options.%s", owner.ComponentPaths[0], e.Name)

@@ -174,7 +174,7 @@ func TestListedLibrarySettingsCanBeWrittenBack(t *testing.T) {
 		var overrides []string
 		for _, owner := range before.EffectiveSettings()[2:] {
 			for _, e := range owner.Settings {
-				if !e.IsSize && e.Value != kafkaconfig.JavaLongMaxText {
+				if !e.IsScenarioKey && e.Value != kafkaconfig.JavaLongMaxText {
 					overrides = append(overrides,
 						fmt.Sprintf("%s.config.%s=%s", owner.ComponentPaths[0], e.OwnName, e.OwnValue))
 				}

@@ -21,8 +21,8 @@ func (s *resolver) collectOrigins() {
 		}
 	}
 
-	add := func(owner, name string, value int, nodes ...*node) *scenario.Size {
-		return s.addSize(owner, name, strconv.Itoa(value), cmp.Or(nodes...))
+	add := func(owner, name string, value int, nodes ...*node) *scenario.KeyValue {
+		return s.addKeyValue(owner, name, strconv.Itoa(value), cmp.Or(nodes...))
 	}
 	for i := range s.spec.Clusters {
 		c := &s.spec.Clusters[i]
@@ -51,23 +51,25 @@ func (s *resolver) collectOrigins() {
 	}
 }
 
-// addSize records a value that is written at n, or a default if n is nil.
-func (s *resolver) addSize(owner, name, value string, n *node) *scenario.Size {
-	size := scenario.Size{Owner: owner, Name: name, Value: value}
+// addKeyValue records a value that is written at n, or a default if n is nil.
+func (s *resolver) addKeyValue(owner, name, value string, n *node) *scenario.KeyValue {
+	v := scenario.KeyValue{Owner: owner, Name: name, Value: value}
 	if n != nil {
-		size.Source = scenario.Setting{Line: n.Line, ImportLocation: n.ImportedFrom}
+		v.Source = scenario.Setting{Line: n.Line, ImportLocation: n.ImportedFrom}
 	}
-	s.spec.Sizes = append(s.spec.Sizes, size)
-	return &s.spec.Sizes[len(s.spec.Sizes)-1]
+	s.spec.KeyValues = append(s.spec.KeyValues, v)
+	return &s.spec.KeyValues[len(s.spec.KeyValues)-1]
 }
 
 // addWrittenValues records each value at or below n, which may be nil.
 func (s *resolver) addWrittenValues(owner, path string, n *node) {
 	if n != nil && n.Kind == scalarNode {
-		s.addSize(owner, path, n.Text, n)
+		s.addKeyValue(owner, path, n.Text, n)
 	}
 	for _, e := range n.EntriesOrNil() {
-		s.addWrittenValues(owner, path+"."+e.Key, e.Value)
+		if e.Key != "from" { // The values that it imports cite their file.
+			s.addWrittenValues(owner, path+"."+e.Key, e.Value)
+		}
 	}
 	for i, item := range n.ItemsOrNil() {
 		s.addWrittenValues(owner, path+"."+strconv.Itoa(i), item)

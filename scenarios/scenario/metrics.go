@@ -166,14 +166,9 @@ func recordCountMetrics() []Metric {
 			"distinct records processed by every group that consumes their topic", nil,
 		},
 		{
-			metricname.RecordsLostAcked,
-			records,
-			CountMetric,
-			producerLabels,
-			LessIsBetter,
-			RoleDecidesVerdict,
-			"acknowledged records that were permanently lost before every group had read them, other than by retention",
-			nil,
+			metricname.RecordsLostAcked, records, CountMetric, producerLabels, LessIsBetter, RoleDecidesVerdict,
+			"acknowledged records that were permanently lost before every group had read them, " +
+				"other than by retention", nil,
 		},
 		{
 			metricname.RecordsLostBuffer, records, CountMetric, producerLabels, LessIsBetter, RoleDecidesVerdict,

@@ -63,8 +63,8 @@ func (g Guess) Key() string {
 	return g.Path[strings.LastIndexByte(g.Path, '.')+1:]
 }
 
-// A Size is the number of brokers, controllers, racks, partitions, replicas or consumers, or a key of an autoscaler.
-type Size struct {
+// A KeyValue is the number of brokers, controllers, racks, partitions, replicas or consumers, or a key of an autoscaler.
+type KeyValue struct {
 	Owner, Name string // the path of a cluster, topic or group, and the scenario key
 	Value       string
 	Remark      string  // explains a value whose name is ambiguous
@@ -110,12 +110,12 @@ func (s *Spec) sourceInComment(number int) string {
 	return ""
 }
 
-// sizesOf returns the sizes of a cluster, topic or group as settings.
-func (s *Spec) sizesOf(sizes []Size) (all []EffectiveSetting) {
-	for i := range sizes {
-		e := EffectiveSetting{Name: sizes[i].Name, Value: sizes[i].Value, IsSize: true}
-		e.Remark = sizes[i].Remark
-		if source := &sizes[i].Source; source.Line == 0 {
+// settingsOfKeys returns the scenario keys of a cluster, topic or group as settings.
+func (s *Spec) settingsOfKeys(values []KeyValue) (all []EffectiveSetting) {
+	for i := range values {
+		e := EffectiveSetting{Name: values[i].Name, Value: values[i].Value, IsScenarioKey: true}
+		e.Remark = values[i].Remark
+		if source := &values[i].Source; source.Line == 0 {
 			e.DefaultSource = "kafkasim"
 		} else {
 			e.SourceLocation = s.settingLocation(source)

@@ -101,7 +101,7 @@ func (s *Spec) removeFileDetails() {
 	s.Warnings = nil
 	s.ClientWarnings = nil
 	s.Guesses = nil
-	s.Sizes = nil
+	s.KeyValues = nil
 	s.Unsupported = editEach(s.Unsupported, func(p *Problem) { *p = Problem{Planes: p.Planes} })
 }
 

@@ -22,8 +22,8 @@ type EffectiveSetting struct {
 	DefaultSource string
 	Status        kafkaconfig.SettingStatus
 	StatusReason  string // explains Status to the user; "" if the setting is modelled
-	Remark        string // see Size.Remark
-	IsSize        bool   // whether this is a scenario key such as brokers, and not a Kafka setting
+	Remark        string // see KeyValue.Remark
+	IsScenarioKey bool   // whether this is a scenario key such as brokers, and not a Kafka setting
 	Guess         Guess  // the zero value unless the value is a guess
 }
 
@@ -45,12 +45,12 @@ const kafkaDefaultsName = "Kafka"
 func (s *Spec) EffectiveSettings() []ComponentSettings {
 	var all []ComponentSettings
 	found := make(map[string][]int) // indexes in all, by the scope and the sources of the settings
-	sizes := make(map[string][]Size)
-	for i := range s.Sizes {
-		sizes[s.Sizes[i].Owner] = append(sizes[s.Sizes[i].Owner], s.Sizes[i])
+	values := make(map[string][]KeyValue)
+	for i := range s.KeyValues {
+		values[s.KeyValues[i].Owner] = append(values[s.KeyValues[i].Owner], s.KeyValues[i])
 	}
 	s.forEachSettingsOwner(func(o *settingsOwner) {
-		settings := append(s.sizesOf(sizes[o.overridePath]), o.effectiveSettings(s)...)
+		settings := append(s.settingsOfKeys(values[o.overridePath]), o.effectiveSettings(s)...)
 		settings = o.withOwnNames(settings)
 		s.markGuesses(o, settings)
 		sources := fmt.Append(nil, o.scope)

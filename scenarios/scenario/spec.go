@@ -57,10 +57,10 @@ type Spec struct {
 
 	// Unsupported lists the features of the scenario that one or more models do not support. Each
 	// Problem names those models. See UnsupportedBy and BlockingProblems.
-	Unsupported []Problem `json:"-"`
-	Warnings    []Problem `json:"-"` // warnings about input that is valid but probably unintended
-	Guesses     []Guess   `json:"-"` // values that the user's files did not determine
-	Sizes       []Size    `json:"-"` // the sizes of clusters, topics and groups, with their sources
+	Unsupported []Problem  `json:"-"`
+	Warnings    []Problem  `json:"-"` // warnings about input that is valid but probably unintended
+	Guesses     []Guess    `json:"-"` // values that the user's files did not determine
+	KeyValues   []KeyValue `json:"-"` // the scenario keys that are listed with the Kafka settings
 
 	ClientWarnings []ClientWarning `json:"-"`
 }

@@ -41,7 +41,7 @@ func DescribeCluster(spec *scenario.Spec, hasZooKeeper bool, paths configfile.Pa
 	clusters.Producers = nil
 	clusters.Groups = nil
 	for _, e := range clusters.EffectiveSettings()[0].Settings {
-		if !e.IsSize {
+		if !e.IsScenarioKey {
 			continue
 		}
 		n, _ := strconv.Atoi(e.Value) // Sizes are numbers.
