@@ -232,3 +232,16 @@ func (s *Set) SumOfMeans(names []string, labels string) (sum float64) {
 	}
 	return sum
 }
+
+// RoughSumOfMeans returns the 95 % interval of SumOfMeans, if a year leaves even its order of magnitude open. That
+// happens if rare incidents dominate the sum, and no objective has asked for a larger sample of them.
+func (s *Set) RoughSumOfMeans(names []string, labels string) (sum Interval, isRough bool) {
+	const orderOfMagnitude = 10
+	for _, name := range names {
+		if m, found := s.Metric(name + labels); found {
+			sum.Low += max(0, m.CI95.Low)
+			sum.High += m.CI95.High
+		}
+	}
+	return sum, s.Years != nil && sum.High > orderOfMagnitude*max(1, sum.Low)
+}

@@ -369,6 +369,9 @@ func (s situation) describeDiskContents() string {
 			partitions,
 			format.RoundedBytes(largestBytes),
 		)
+	case bytes == scenario.Unbounded && largestBytes < min(totalBytes, float64(disk)):
+		return fmt.Sprintf("the topics together keep more than %s can hold, most of all %s with %s",
+			size(disk), largest.Name, retention)
 	case bytes == scenario.Unbounded:
 		return fmt.Sprintf("%s keeps more of %s than %s can hold", retention, largest.Name, size(disk))
 	}

@@ -27,8 +27,9 @@ func (ev *objectiveEvaluator) findGuesses() (all []limitation) {
 		group = spec.Groups[0].Name
 	}
 	invented, isInvented := spec.FindGuess("consumers." + group + ".group")
-	guessedLoad := ev.guessesBehindLag(spec.LoadGuesses(), ev.coveredGroups()...)
-	guessedMembers := spec.MemberGuesses(ev.coveredGroups()...)
+	covered := ev.coveredGroups()
+	guessedLoad := ev.guessesBehindLag(spec.LoadGuesses(), covered...)
+	guessedMembers := spec.MemberGuesses(covered...)
 	switch reason := fmt.Sprintf("only for a guessed group (%s). Add your own groups", invented.Reason); {
 	case len(guessedLoad) > 0 && isInvented:
 		all = append(all, guessedLag(reason, guessedLoad))

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -59,5 +60,9 @@ func summarizeFaults(set *result.Set) []SummaryLine {
 	if set.Cause != nil && set.Cause.Without != nil {
 		blamed = set.Cause.Without.Scheduled
 	}
-	return lineIfAny("Fault", DescribeFaults(&set.About, blamed...))
+	text := DescribeFaults(&set.About, blamed...)
+	if diag.Index(set.Warnings, diag.FaultSkipped) >= 0 {
+		text = "planned: " + text + ". A fault was skipped; see the warnings"
+	}
+	return lineIfAny("Fault", text)
 }

@@ -5,7 +5,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 func TestFaultsThatMatterAreListedFirst(t *testing.T) {
@@ -18,4 +20,12 @@ func TestFaultsThatMatterAreListedFirst(t *testing.T) {
 		!strings.Contains(text, "first") {
 		t.Errorf("the faults are listed as %q", text)
 	}
+}
+
+func TestSkippedFaultIsNotListedAsHavingHappened(t *testing.T) {
+	t.Parallel()
+	set := new(result.Set)
+	set.About.Faults = []result.Fault{{At: time.Second, Until: result.NoEndTime, Words: "broker crash: broker 1"}}
+	set.Warnings = []diag.Warning{diag.FaultSkipped.Warning("fault 1 was skipped")}
+	golden.NewMessages(t).Check(t, "skipped", summarizeFaults(set)[0].Text)
 }

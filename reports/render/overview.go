@@ -177,7 +177,7 @@ func overviewSections(set, previous *result.Set) (all []Section) {
 
 	if len(topics.Rows) > 0 {
 		all = append(all, topics.section(set, maxTopicRows, describePeriods(set), describeNines(set, topics.labels),
-			describeUnreadTopics(set), describeWorstTruncation(set)))
+			describeRoughFailedSends(set, topics.labels), describeUnreadTopics(set), describeWorstTruncation(set)))
 	}
 	if len(groups.Rows) > 0 {
 		all = append(all, groups.section(set, maxGroupRows, describeHighestLag(set)))

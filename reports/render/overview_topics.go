@@ -78,13 +78,14 @@ func ninesColumn(year *result.Set, d *result.Durability) overviewColumn {
 	}
 }
 
+var failedSendMetrics = []string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired}
+
 func failedSendsColumn(year *result.Set) overviewColumn {
 	cell := func(labels string) (string, float64) {
 		if _, found := year.Metric(metricname.RecordsLostExpired + labels); !found {
 			return "", 0
 		}
-		failed := year.MeanOrZero(metricname.RecordsLostBuffer+labels) +
-			year.MeanOrZero(metricname.RecordsLostExpired+labels)
+		failed := year.SumOfMeans(failedSendMetrics, labels)
 		if failed > 0 && failed < 1 {
 			return "< 1", 0
 		}
@@ -209,6 +210,32 @@ func describeNines(set *result.Set, labels []string) string {
 		text += " The JSON result has " + format.Count(len(rest), "more topic") + "."
 	}
 	return text
+}
+
+// describeRoughFailedSends returns a note with the intervals of the first topics whose yearly failed sends are rough.
+func describeRoughFailedSends(set *result.Set, labels []string) string {
+	const maxTopics = 2
+	year := yearOf(set)
+	if year == nil {
+		return ""
+	}
+
+	formatEnd := func(n float64) string { return formatCount(format.RoundSignificant(math.Floor(n), 1)) }
+	var parts []string
+	for _, l := range labels {
+		if i, isRough := year.RoughSumOfMeans(failedSendMetrics, l); isRough {
+			parts = append(parts, formatEnd(i.Low)+" to "+formatEnd(i.High)+" for "+nameInLabels(l, "topic"))
+		}
+	}
+	if len(parts) == 0 {
+		return ""
+	}
+
+	parts, rest := splitAt(parts, maxTopics)
+	if len(rest) > 0 {
+		parts = append(parts, "a wide range for "+format.Count(len(rest), "more topic"))
+	}
+	return "Rare outages make the failed sends uncertain: " + format.List(parts) + "."
 }
 
 // describeWorstTruncation returns a note if the column of the worst case omits most of a topic's loss, because the

@@ -231,8 +231,8 @@ func summarizeWorstCase(set *result.Set) []SummaryLine {
 		return nil
 	}
 	text := describePrevention(loss)
-	if len(loss.Prevention) > 0 {
-		text = "prevented by " + text
+	if len(loss.Prevention) > 0 { // The settings were tested against one sequence only.
+		text = "with " + text + ", the worst faults found lose nothing, but others may"
 	}
 	return lineIfAny("Worst loss", text)
 }
@@ -308,7 +308,7 @@ func failedWorstCaseFindings(set *result.Set) []finding {
 	hasWholeLoss := func(labels string) bool { return loss.Case.ByTopic[labels][loss.Measure] >= loss.Found }
 	topics := slices.Sorted(maps.Keys(loss.Case.ByTopic))
 	if len(topics) > 1 && !slices.ContainsFunc(topics, hasWholeLoss) {
-		where = " in several topics together"
+		where = ", summed over all topics"
 	}
 	if loss.Backlog != nil {
 		where += ", including the backlog of " + format.Names("group", loss.Backlog.Groups)

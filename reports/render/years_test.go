@@ -1,6 +1,7 @@
 package render
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -148,6 +149,24 @@ func TestYearLeadsWithStoredNines(t *testing.T) {
 			name,
 			describeNines(&result.Set{Yearly: yearly}, []string{"{topic=clicks}", "{topic=orders}"}),
 		)
+	}
+}
+
+func TestRoughFailedSendsHaveTheirIntervals(t *testing.T) {
+	t.Parallel()
+	yearly := &result.Set{Replications: 1, Years: &result.YearlyResult{Span: 1}}
+	var labels []string
+	for i, interval := range []result.Interval{
+		{Low: 0, High: 8}, {Low: 2.1, High: 174000}, {Low: 900, High: 4000}, {Low: 0.002, High: 870}, {Low: 0, High: 50},
+	} {
+		labels = append(labels, fmt.Sprintf("{topic=t%d}", i))
+		yearly.Metrics = append(yearly.Metrics, result.Metric{Name: "records.lost.expired" + labels[i], CI95: interval})
+	}
+
+	set := &result.Set{Yearly: yearly}
+	golden.NewMessages(t).Check(t, "three of five", describeRoughFailedSends(set, labels))
+	if note := describeRoughFailedSends(set, []string{labels[0], labels[2]}); note != "" {
+		t.Errorf("figures of a known magnitude have the note %q", note)
 	}
 }
 

@@ -210,11 +210,11 @@ func measureAutoscalers(spec, named *scenario.Spec, load *sizing.KnownLoad) (all
 				value:      l.Limit.Used,
 				isExceeded: l.DailyMean > 1 || l.PeakLag.Seconds() > objective.Value,
 				message: fmt.Sprintf(
-					"the lag target of %s is too high: before the lag misses %s, the group grows to at most "+
-						"%s, and its peak needs %s of that capacity",
+					"the lag target of %s is too high: it has at most %s when its lag reaches the limit of %s, "+
+						"and its peak needs %s of that capacity",
 					name,
-					objective.Expression,
 					format.Count(capped.Groups[i].MaxPods(), "pod"),
+					objective.Expression,
 					format.WholePercent(l.Limit.Used),
 				),
 			})

@@ -136,8 +136,8 @@ func (c *ScenarioChange) addRenameNotes(l *scenarioLink) {
 			switch successors, origins := names.newNamesByOldName[r.oldName], names.oldNamesByNewName[r.newName]; {
 			case len(successors) > 1:
 				if r.newName == successors[0] {
-					split = append(split,
-						r.oldName+" into "+strings.Join(successors[:min(len(successors), maxListedNames)], " and "))
+					parts := format.Abbreviate(successors, maxListedNames, maxListedNames)
+					split = append(split, r.oldName+" into "+format.List(parts))
 				}
 			case len(origins) > 1:
 				if r.oldName != r.newName {

@@ -25,6 +25,7 @@ type Cell struct {
 	bound        float64  // what a report shows if isLowerBound is set
 	hidden       *float64 // a figure that only the JSON has, because it would mislead
 	isUnlike     bool     // see compare.LacksWindows
+	isRough      bool     // see result.Set.RoughSumOfMeans
 }
 
 func (c *Cell) addPerRun(values []float64) {

@@ -72,6 +72,8 @@ func (t *Table) findMisses(r *Row) (misses []string) {
 	for i := range r.results {
 		switch o := &r.results[i]; {
 		case o.Verdict == result.Pass || t.isBeyondSearch(o.Expression):
+		case o.Verdict == result.Fail && o.Basis == result.ByOpenEnd: // Its figure may be within the limit.
+			misses = append(misses, "fails "+o.Expression+render.PrefixIfAny(": ", o.Words))
 		case o.Verdict == result.Fail:
 			misses = append(misses, "fails "+o.Expression)
 		case t.countsAgainst(o):

@@ -149,8 +149,8 @@ func (t *Table) newObjectiveColumn(first *result.ObjectiveResult, all []measure)
 			cell.Value = o.Observed
 		}
 		if o.Verdict == result.Fail && c.harm(cell.Value) < c.harm(c.limit) {
-			// The figure ends before the harm that decided.
-			cell = Cell{Value: math.NaN(), Text: "in a longer run", hidden: &o.Observed}
+			// The figure ends before the harm that decided, which the summary names.
+			cell = Cell{Value: math.NaN(), Text: "see above", hidden: &o.Observed}
 		}
 		cell.Verdict = &o.Verdict
 		if o.IsLowerBound && !math.IsNaN(cell.Value) {
@@ -336,6 +336,7 @@ func (t *Table) newMeasureColumn(m *measure, labels string, analysis scenario.An
 				merged = cell
 			case isSum && !math.IsNaN(cell.Value):
 				merged.Value += cell.Value
+				merged.isRough = merged.isRough || cell.isRough
 				merged.addPerRun(cell.perRun)
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/plan/planpage"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -288,6 +289,7 @@ func (t *Table) Summary() (lines render.SummaryList) {
 func (t *Table) summarizeRecommendation() (lines render.SummaryList) {
 	r := &t.Rows[*t.Recommended]
 	lines = lines.With("Worse", t.listDifferences(*t.Recommended, true))
+	lines = lines.With("Worse", describeZoneLag(r.newlyBehindWithoutZone(&t.Rows[t.Reference()])))
 	lines = lines.With("Better", t.listDifferences(*t.Recommended, false))
 	for _, text := range r.Weakens {
 		lines = lines.With("Weaker", format.Sentence("for "+text))
@@ -300,6 +302,21 @@ func (t *Table) summarizeRecommendation() (lines render.SummaryList) {
 		lines = append(lines, r.FlagLines()...)
 	}
 	return lines
+}
+
+// newlyBehindWithoutZone returns the groups that fall behind while a zone is lost, but keep up in another row.
+func (r *Row) newlyBehindWithoutZone(other *Row) []string {
+	if other.capacity == nil || other.capacity.Zone != planpage.Survives {
+		return nil
+	}
+	return lists.Filter(r.behindWithoutZone, func(g string) bool { return !slices.Contains(other.behindWithoutZone, g) })
+}
+
+func describeZoneLag(groups []string) string {
+	if len(groups) == 0 {
+		return ""
+	}
+	return "If a zone fails at the peak, the remaining pods of " + format.List(groups) + " fall behind."
 }
 
 func (t *Table) listDifferences(row int, isWorse bool) string {
@@ -419,10 +436,17 @@ func (t *Table) addNotes() {
 	if t.HasUnlikeFigures() {
 		t.Notes = append(t.Notes, UnlikeNote)
 	}
+	if slices.ContainsFunc(t.Columns, hasRoughFailedSends) {
+		t.Notes = append(t.Notes, "Rare outages make the failed sends of a year uncertain, by more than tenfold.")
+	}
 	if bill := t.Column(billName); bill != nil && !bill.hasSameText() {
 		t.Notes = append(t.Notes, "The bill has list prices for brokers, volumes, controllers and cross-zone traffic, "+
 			"and one core for each consumer pod.")
 	}
+}
+
+func hasRoughFailedSends(c Column) bool {
+	return c.family() == rejectedLoss && slices.ContainsFunc(c.Cells, func(x Cell) bool { return x.isRough })
 }
 
 // addCapacityNotes names the limits behind the figures of the capacity.
@@ -434,8 +458,7 @@ func (t *Table) addCapacityNotes() {
 			texts = append(texts, "Room to grow is limited by "+r.capacity.FirstLimit+".")
 		}
 		if len(r.behindWithoutZone) > 0 {
-			groups := format.List(r.behindWithoutZone)
-			texts = append(texts, "If a zone fails at the peak, the remaining pods of "+groups+" fall behind.")
+			texts = append(texts, describeZoneLag(r.behindWithoutZone))
 		}
 		return texts
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/bounds/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/sim/lists"
 )
@@ -287,6 +288,12 @@ func TestSurvivalOfAZoneCountsTheConsumers(t *testing.T) {
 	got := lists.Map(table.Column("survives.zone").Cells, func(c Cell) string { return c.Text })
 	if want := []string{"yes", "yes, with lag", "yes, with lag"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+
+	table.Recommended = new(1)
+	drawback := render.SummaryLine{Label: "Worse", Text: describeZoneLag([]string{"g"})}
+	if lines := table.summarizeRecommendation(); !slices.Contains(lines, drawback) {
+		t.Errorf("the recommendation of lean omits its lag: %v", lines)
 	}
 }
 

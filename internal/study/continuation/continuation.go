@@ -59,7 +59,7 @@ func Follow(
 	}
 
 	s.steady = withSteadyLoad(spec)
-	if err := s.follow(progress.BeginSearch(ctx, "running beyond the end")); err != nil {
+	if err := s.follow(progress.BeginSearch(ctx, "extending the runs")); err != nil {
 		return nil, err
 	}
 	return &s.found, nil

@@ -127,8 +127,7 @@ func (c *Counts) maintenanceAndDiskWarnings() (warnings []diag.Warning) {
 			"some replicas were still out of sync when the run ended, so under_replicated.time is only a lower bound"))
 	}
 	if o.MaxDiskUsedFraction >= 1 {
-		warnings = append(warnings, diag.DiskFull.Warning(
-			"a broker stopped because its disk was full; see disk.full.after for the time"))
+		warnings = append(warnings, diag.DiskFull.Warning("a broker stopped because its disk was full"))
 	}
 	return warnings
 }
