@@ -309,7 +309,8 @@ func (r *Row) newlyBehindWithoutZone(other *Row) []string {
 	if other.capacity == nil || other.capacity.Zone != planpage.Survives {
 		return nil
 	}
-	return lists.Filter(r.behindWithoutZone, func(g string) bool { return !slices.Contains(other.behindWithoutZone, g) })
+	keptUp := func(group string) bool { return !slices.Contains(other.behindWithoutZone, group) }
+	return lists.Filter(r.behindWithoutZone, keptUp)
 }
 
 func describeZoneLag(groups []string) string {
