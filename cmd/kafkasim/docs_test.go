@@ -16,6 +16,7 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 
 	"github.com/kafkasim/kafkasim"
+	"github.com/kafkasim/kafkasim/cmd/internal/diskcache"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models"
@@ -367,7 +368,8 @@ func runInShell(t *testing.T, dir string, commands []*docCommand) {
 	}
 	shell := exec.CommandContext(t.Context(), "bash", "-c", script)
 	shell.Dir = dir
-	shell.Env = append(os.Environ(), "COLUMNS=100", "CLONE="+mustAbs(t, repoRoot))
+	shell.Env = append(os.Environ(), "COLUMNS=100", "CLONE="+mustAbs(t, repoRoot),
+		diskcache.Variable+"="+t.TempDir()) // As for a reader, later commands reuse the runs of earlier ones.
 	if text, err := shell.CombinedOutput(); err != nil {
 		t.Errorf("the shell ends: %v\n%s", err, text)
 	}

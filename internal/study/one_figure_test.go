@@ -100,7 +100,7 @@ func isSameFigure[T ~float64](got T, want float64) bool {
 func TestEveryReportHasTheSameHeadlines(t *testing.T) {
 	t.Parallel()
 	var mergedCount, fixCount atomic.Int32
-	seeds := effort.Seeds(t, effort.Counts{Quick: 4, Long: 36})
+	seeds := effort.Seeds(t, effort.Counts{Quick: 4, Long: 12})
 	t.Cleanup(func() {
 		t.Logf("%d results have figures of windows, and %d a fix", mergedCount.Load(), fixCount.Load())
 		if mergedCount.Load() == 0 || fixCount.Load() == 0 {

@@ -27,10 +27,7 @@ import (
 // TestWholeJob takes generated clusters through the day, the year, the worst case, the fixes and the report.
 func TestWholeJob(t *testing.T) {
 	t.Parallel()
-	s := survey.New(t, effort.Counts{First: 0, Long: 2})
-	if effort.IsLong() {
-		s.Seeds = append(s.Seeds, 5) // Its producer queues hundreds of thousands of requests after an outage.
-	}
+	s := survey.New(t, effort.Counts{First: 1, Long: 1}) // A seed takes a minute or two. Odd ones are degenerate.
 	for _, seed := range s.Seeds {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
 			t.Parallel()

@@ -191,10 +191,18 @@ func TestQuickBenchmarks(t *testing.T) {
 
 func TestBenchmarkTable(t *testing.T) {
 	effort.Long(t)
-	var all []comparison
-	for _, b := range readBenchmarks(t) {
-		t.Run(b.Source+" "+b.Case, func(t *testing.T) { all = append(all, b.compare(t)...) })
-	}
+	benchmarks := readBenchmarks(t)
+	comparisons := make([][]comparison, len(benchmarks))
+	t.Run("cases", func(t *testing.T) { // It returns when its parallel subtests have finished.
+		for i, b := range benchmarks {
+			t.Run(b.Source+" "+b.Case, func(t *testing.T) {
+				t.Parallel()
+				comparisons[i] = b.compare(t)
+			})
+		}
+	})
+
+	all := slices.Concat(comparisons...)
 	golden.Section(
 		t,
 		pagePath,
