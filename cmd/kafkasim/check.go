@@ -184,7 +184,8 @@ func (s *session) runCheck(ctx context.Context, names []string, o *checkOptions)
 			"If the change is intended, run check with --update-baseline and commit "+o.baselinePath+".")
 	} else if o.guaranteesOnly {
 		report.Notes = append(report.Notes,
-			"Only guarantees were compared, and the capacity was calculated. Nines, stalls and lag were not simulated.")
+			"Only guarantees were compared, along with whether brokers and consumers can carry the peak. "+
+				"Nines, stalls and lag were not simulated.")
 	}
 	return errors.Join(s.writeCheckReport(report, o), silentExitError(report.ExitCode()))
 }

@@ -232,7 +232,7 @@ func summarizeWorstCase(set *result.Set) []SummaryLine {
 	}
 	text := describePrevention(loss)
 	if len(loss.Prevention) > 0 { // The settings were tested against one sequence only.
-		text = "with " + text + ", the worst faults found lose nothing, but others may"
+		text = "a change to " + text + ", would prevent it for the worst faults found, but perhaps not for others"
 	}
 	return lineIfAny("Worst loss", text)
 }

@@ -43,7 +43,10 @@ func (f *File) Complete(draft []byte, notes []inventory.Note, hazards []inventor
 			writeEntry(&w, "", section, m.commentAt)
 		}
 	}
-	w.Lines(m.bases...)
+	if len(m.bases) > 0 {
+		w.Lines("# Your values, and what the repository has for the same key or producer:")
+		w.Lines(m.bases...)
+	}
 	writeNotes(&w, notes, hazards)
 
 	if len(f.Problems) > 0 { // An unread file may be their cause.
@@ -115,7 +118,7 @@ func (m *merger) merge(path string, own, found entry, imported *node) entry {
 
 	switch zoneConflict := m.findZoneConflict(path); {
 	case zoneConflict != "" && !isOverride:
-		m.errorf(own.Position, "%s: %s; delete this value, or end its line with %q to use it anyway",
+		m.errorf(own.Position, "%s: %s delete this value, or end its line with %q to use it anyway",
 			path, zoneConflict, overrideComment)
 	case theirs == nil, isGuess && source == "":
 		if strings.HasPrefix(path, "cluster.") { // The value may be void once the repository changes.
@@ -136,16 +139,17 @@ func (m *merger) merge(path string, own, found entry, imported *node) entry {
 	return own
 }
 
-// findZoneConflict returns why the user's value at a path would hide where the repository puts the replicas, or "".
+// findZoneConflict returns the start of an error if the user's value at a path would hide where the repository puts the
+// replicas. Otherwise it returns "".
 func (m *merger) findZoneConflict(path string) string {
 	switch {
 	case path != "cluster.racks" && path != "cluster.zones":
 	case len(m.cluster.ItemsAt("brokers")) > 0:
-		return "the repository assigns each broker to its zone"
+		return "the repository assigns each broker to its zone;"
 	case m.cluster.Get("racks") == nil:
-		return "no rack awareness was found in the repository, so all replicas can be in one zone"
+		return "no rack awareness was found in the repository, so all replicas can be in one zone; add it there,"
 	case path == "cluster.zones":
-		return "only the key racks is compared with the repository"
+		return "only the key racks is compared with the repository; use that key,"
 	}
 	return ""
 }
