@@ -53,5 +53,5 @@ func describeMissingEvidence(unmeasured []string) string {
 	if len(unmeasured) == 0 {
 		return ""
 	}
-	return "Not checked on real Kafka: " + format.List(unmeasured) + "."
+	return "kafkasim was never compared with real Kafka for " + format.List(unmeasured) + "."
 }

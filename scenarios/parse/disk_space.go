@@ -57,8 +57,8 @@ func (s *resolver) warnAboutFullDisk(spec *scenario.Spec, cluster int) {
 		empty.Clusters = slices.Clone(spec.Clusters)
 		empty.Clusters[cluster].FullLogs = false
 		first, _ := predictFullDisk(&empty, cluster)
-		when = "with about " + format.RoundedDuration(first.at) + " of traffic, and needs " +
-			format.DiskSize(full.bytes)
+		when = "from the start, because it holds only about " + format.RoundedDuration(first.at) +
+			" of traffic, and needs " + format.DiskSize(full.bytes)
 	}
 	s.warnCaveat(diag.DisksTooSmall, s.rawClusterAt(cluster).node.Position,
 		"the disks are too small for the retained data: broker %d (%s) is full %s. A broker with a full disk stops. "+
