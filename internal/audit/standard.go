@@ -41,7 +41,7 @@ func outcomeOf(set *result.Set, scale float64) Outcome {
 	}
 	o := Outcome{
 		LostRecords:  mean(lossMetrics...),
-		FailedSends:  mean(metricname.RecordsLostBuffer, metricname.RecordsLostExpired),
+		FailedSends:  mean(result.FailedSendMetricNames...),
 		StallSeconds: highest(set, metricname.ProduceStall), LagSeconds: highest(set, metricname.LagTime),
 		HasRules: len(set.Alerts) > 0,
 	}

@@ -57,7 +57,7 @@ func LossesOfShare(metric string) []string {
 		return d.Losses
 	}
 	if metric == metricname.ProduceSuccess {
-		return []string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired}
+		return FailedSendMetricNames
 	}
 	return nil
 }

@@ -42,6 +42,9 @@ const ninesMetricSuffix = ".nines"
 // LostRecordMetricNames lists the names of the metrics that count lost records, one for each kind of loss.
 var LostRecordMetricNames = MetricNamesWithPrefix("records.lost.")
 
+// FailedSendMetricNames lists the kinds of loss for which a producer reports an error.
+var FailedSendMetricNames = []string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired}
+
 // RecordCountMetricNames lists the names of the record counts that every run reports, in display
 // order. Generated records and their outcomes come first. Counts that overlap with the outcomes,
 // such as duplicates, come last.

@@ -66,7 +66,7 @@ func remediesFor(c *configuration) []remedy {
 		},
 		{
 			name:    "a producer whose buffer, retries and delivery timeout outlast the faults",
-			metrics: []string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired},
+			metrics: result.FailedSendMetricNames,
 			apply: func(s *scenario.Spec) {
 				c := &s.Producers[0].Config
 				c.BufferMemory = scenario.Unbounded

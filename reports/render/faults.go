@@ -61,7 +61,7 @@ func summarizeFaults(set *result.Set) []SummaryLine {
 		blamed = set.Cause.Without.Scheduled
 	}
 	text := DescribeFaults(&set.About, blamed...)
-	if diag.Index(set.Warnings, diag.FaultSkipped) >= 0 {
+	if set.HasWarning(diag.FaultSkipped) {
 		text = "planned: " + text + ". A fault was skipped; see the warnings"
 	}
 	return lineIfAny("Fault", text)

@@ -78,14 +78,12 @@ func ninesColumn(year *result.Set, d *result.Durability) overviewColumn {
 	}
 }
 
-var failedSendMetrics = []string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired}
-
 func failedSendsColumn(year *result.Set) overviewColumn {
 	cell := func(labels string) (string, float64) {
 		if _, found := year.Metric(metricname.RecordsLostExpired + labels); !found {
 			return "", 0
 		}
-		failed := year.SumOfMeans(failedSendMetrics, labels)
+		failed := year.SumOfMeans(result.FailedSendMetricNames, labels)
 		if failed > 0 && failed < 1 {
 			return "< 1", 0
 		}
@@ -223,7 +221,7 @@ func describeRoughFailedSends(set *result.Set, labels []string) string {
 	formatEnd := func(n float64) string { return formatCount(format.RoundSignificant(math.Floor(n), 1)) }
 	var parts []string
 	for _, l := range labels {
-		if i, isRough := year.RoughSumOfMeans(failedSendMetrics, l); isRough {
+		if i, isRough := year.RoughSumOfMeans(result.FailedSendMetricNames, l); isRough {
 			parts = append(parts, formatEnd(i.Low)+" to "+formatEnd(i.High)+" for "+nameInLabels(l, "topic"))
 		}
 	}

@@ -23,12 +23,7 @@ type outageFigure struct {
 
 var outageFigures = []outageFigure{
 	{"longest write stall", "stall_seconds", "s", []string{metricname.ProduceStall}},
-	{
-		"records that producers drop",
-		"dropped_records",
-		"",
-		[]string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired},
-	},
+	{"records that producers drop", "dropped_records", "", result.FailedSendMetricNames},
 	{"acknowledged records lost", "lost_records", "", []string{metricname.RecordsLostAcked}},
 	{"highest consumer lag", "lag_seconds", "s", []string{metricname.LagTime}},
 }
