@@ -30,7 +30,7 @@ consumers:
 faults: # At the peak, broker 1 loses its followers, keeps writing alone, and then crashes.
   - {at: 12 h, kind: partition, between: [[broker 1], [other brokers]], duration: 1 min}
   - {at: 12 h 1 min, kind: broker_crash, target: broker 1, duration: 2 min}
-# Typical failures, for period=year. The guessed rate of human errors would hide the settings.
+# For period=year: typical failures on AWS, plus network faults, without human errors (a guessed rate).
 year: {faults: [{fleet: aws_ebs, include: [network], exclude: [human_error]}]}
 objectives:
   - durability.stored.nines{topic=payments,period=year} >= 9

@@ -27,7 +27,7 @@ import (
 // TestWholeJob takes generated clusters through the day, the year, the worst case, the fixes and the report.
 func TestWholeJob(t *testing.T) {
 	t.Parallel()
-	s := survey.New(t, effort.Counts{First: 1, Long: 1}) // A seed takes a minute or two. Odd ones are degenerate.
+	s := survey.New(t, effort.Counts{Long: 2}) // A seed takes a minute or two. Odd ones are degenerate.
 	for _, seed := range s.Seeds {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
 			t.Parallel()

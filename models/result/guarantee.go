@@ -153,7 +153,7 @@ func DescribeAssumedELR(subjects ...string) string {
 	return format.List(format.Abbreviate(subjects, 3, 2)) + verb +
 		" on eligible leader replicas, which an upgraded cluster may lack. " +
 		"Check with `kafka-features.sh --bootstrap-server HOST:9092 describe`, " +
-		"and set the cluster's `features.eligible_leader_replicas`"
+		"and set `cluster.features.eligible_leader_replicas` in the scenario to true or false"
 }
 
 // DescribeObjectivesAssumingELR is DescribeAssumedELR for the objectives with AssumesELR.

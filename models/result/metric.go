@@ -233,15 +233,12 @@ func (s *Set) SumOfMeans(names []string, labels string) (sum float64) {
 	return sum
 }
 
-// RoughSumOfMeans returns the 95 % interval of SumOfMeans, if a year leaves even its order of magnitude open. That
-// happens if rare incidents dominate the sum, and no objective has asked for a larger sample of them.
-func (s *Set) RoughSumOfMeans(names []string, labels string) (sum Interval, isRough bool) {
-	const orderOfMagnitude = 10
+// IntervalOfYearlySum returns the 95 % interval of SumOfMeans in a year. It is zero for other results.
+func (s *Set) IntervalOfYearlySum(names []string, labels string) (sum Interval) {
 	for _, name := range names {
-		if m, found := s.Metric(name + labels); found {
-			sum.Low += max(0, m.CI95.Low)
-			sum.High += m.CI95.High
+		if m, found := s.Metric(name + labels); found && s.Years != nil {
+			sum = sum.Plus(Interval{Low: max(0, m.CI95.Low), High: m.CI95.High})
 		}
 	}
-	return sum, s.Years != nil && sum.High > orderOfMagnitude*max(1, sum.Low)
+	return sum
 }

@@ -216,6 +216,15 @@ func UnknownInterval() Interval { return Interval{Low: math.NaN(), High: math.Na
 // IsBelow reports whether i lies entirely below other. It is false if one of the two facing ends is unknown.
 func (i Interval) IsBelow(other Interval) bool { return i.High < other.Low }
 
+// Plus returns an interval for the sum of two figures.
+func (i Interval) Plus(other Interval) Interval {
+	return Interval{Low: i.Low + other.Low, High: i.High + other.High}
+}
+
+// IsRough reports whether the interval of a count leaves even its order of magnitude open. That happens if rare
+// incidents dominate a year, and no objective has asked for a larger sample of them.
+func (i Interval) IsRough() bool { return i.High > 10*max(1, i.Low) }
+
 // Known reports whether at least one end of the interval is known.
 func (i Interval) Known() bool { return !math.IsNaN(i.Low) || !math.IsNaN(i.High) }
 

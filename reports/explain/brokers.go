@@ -88,7 +88,7 @@ func (s situation) describeFollowerFetches() string {
 // describeReadReplica names the follower from which a group fetches, and when a consumer gives up on it.
 func (s situation) describeReadReplica() string {
 	namesFollower := s.wait.Broker != 0 && len(s.wait.Users) == 0 && largestEvent(s.wait) == wait.FollowerFetch
-	text := s.groupNoun + " fetches from a follower" + textIf(namesFollower, " on "+s.wait.BrokerName()) +
+	text := s.group.Name + " fetches from a follower" + textIf(namesFollower, " on "+s.wait.BrokerName()) +
 		" (" + s.group.Vocabulary().Name("client.rack") + "), which serves only the records that it has replicated"
 	lease := s.group.ReadReplicaLease()
 	if s.wait.Seconds < MinReportedDelay.Seconds() || lease == scenario.Forever {

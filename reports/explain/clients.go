@@ -17,7 +17,7 @@ import (
 // This file has the clauses about producers, and about the path between a client and a broker.
 
 func (s situation) describeOpenTransaction() string {
-	reads := s.groupNoun + " reads only committed records, and "
+	reads := s.group.Name + " reads only committed records, and "
 	writers := slices.DeleteFunc(s.producersOfTopic(""), func(p *scenario.Producer) bool {
 		return !p.Config.Transactional
 	})

@@ -35,8 +35,8 @@ func (s situation) describeLongPoll() string {
 			g.Processing.Threads))), duration(poll), limit)
 }
 
-// ofGroupUnlessNamed returns a phrase such as " of billing" in the sentence of a way. That of a wait starts with
-// the group.
+// ofGroupUnlessNamed returns a phrase such as " of billing" in the sentence of a way. That of a wait has named
+// the group already.
 func (s situation) ofGroupUnlessNamed() string {
 	return textIf(s.way.Way != way.None, " of "+s.group.Name)
 }
@@ -54,7 +54,7 @@ func (s situation) describeResizes() string {
 	if count == 0 {
 		return "consumers or partitions were added or removed"
 	}
-	return "the autoscaler resized the group " + format.Times(count)
+	return "the autoscaler resized the group " + format.Times(count) + textIf(s.set.Replications > 1, " in that run")
 }
 
 func (s situation) describeMissingMembers() string {
@@ -211,7 +211,7 @@ func (s situation) describeFetchWait() string {
 func (s situation) describeCommits() string {
 	g := s.group
 	if g.FlushesTasks() {
-		return s.groupNoun + " waits in every commit until the changelogs of its tasks and its offsets are written"
+		return s.group.Name + " waits in every commit until the changelogs of its tasks and its offsets are written"
 	}
 	when := "after"
 	records := "poll"
@@ -227,9 +227,9 @@ func (s situation) describeCommits() string {
 		records = "poll of up to " + format.Count(n, "record")
 	}
 	if g.IsShareGroup() {
-		return s.groupNoun + " waits for its acknowledgements to be stored after every " + records
+		return s.group.Name + " waits for its acknowledgements to be stored after every " + records
 	}
-	text := fmt.Sprintf("%s commits synchronously %s every %s", s.groupNoun, when, records)
+	text := fmt.Sprintf("%s commits synchronously %s every %s", s.group.Name, when, records)
 	if v := g.Vocabulary(); g.Config.Library.CommitsEachCall && v.Has("auto.commit.interval.ms") {
 		return text + " (" + v.Cite("auto.commit.interval.ms=0") + ")"
 	}

@@ -79,7 +79,6 @@ func (s situation) explain() *Explanation {
 	case s.wait != nil:
 		d = s.describeWait(mapping.reasons, true)
 		d.why = d.after(mapping.intro)
-		d.startsWithName = d.startsWithName && mapping.intro == ""
 		if catchUp := s.describeRemoteCatchUp(); catchUp != "" {
 			d.add(catchUp, s.forClients(remoteReadRule))
 		}

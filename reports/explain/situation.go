@@ -30,9 +30,8 @@ type situation struct {
 	producer   *scenario.Producer
 	group      *scenario.Group
 
-	groupNoun  string // refers to the group: its name, or "it" once a sentence has begun with the name
-	isSample   bool   // the run is a separate simulation of one incident, whose times mean nothing to the reader
-	omitsChain bool   // the wait behind a loss has been described before
+	isSample   bool // the run is a separate simulation of one incident, whose times mean nothing to the reader
+	omitsChain bool // the wait behind a loss has been described before
 }
 
 func newSituation(spec *scenario.Spec, set *result.Set, subject result.Subject) situation {
@@ -95,7 +94,6 @@ func (s situation) at(l labels) situation {
 		s.topic = &s.spec.Topics[s.topicIndex]
 	}
 	s.producer = s.producerOfTopic(l.producer)
-	s.groupNoun = s.group.Name
 	return s
 }
 
@@ -147,9 +145,7 @@ func (s situation) isConsumerSide() bool { return s.side == wait.Consumer && s.g
 func (s situation) client() string {
 	switch {
 	case s.isConsumerSide():
-		return s.groupNoun
-	case s.side == wait.Forwarder && s.groupNoun != s.group.Name:
-		return "its producer"
+		return s.group.Name
 	case s.side == wait.Forwarder:
 		return "the producer of " + s.group.Name
 	}

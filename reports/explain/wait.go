@@ -37,11 +37,8 @@ func (s situation) describeWait(only []wait.Reason, withSecond bool) description
 	parts := partsWithReasons(s.wait, only)
 	first := &parts[0]
 	total := s.wait.Parts.Total()
-	opening, startsWithGroup := s.openSentence(first.Events[0].State, s.wait.ShareOf(first.Seconds))
-	if startsWithGroup {
-		s.groupNoun = "it"
-	}
-	d := description{kind: string(first.Reason), startsWithName: startsWithGroup}
+	opening := s.openSentence(s.wait.ShareOf(first.Seconds))
+	d := description{kind: string(first.Reason)}
 	cause, rules := s.describeEvent(first.Events[0].State)
 	d.add(opening+" "+activities[first.Reason]+", because "+cause, rules)
 	if first.Events[0].Side != wait.Forwarder {
@@ -96,7 +93,6 @@ func beforeOutage(spec *scenario.Spec, w *wait.Wait) *wait.Wait {
 func (d description) asBacklogOf(spec *scenario.Spec, lag *wait.Wait) description {
 	if beforeOutage(spec, lag).Seconds < (1-minRelatedShare)*lag.Parts.Total() {
 		d.why = "before the outage, " + d.why
-		d.startsWithName = false
 	}
 	return d
 }
@@ -122,30 +118,25 @@ func (s situation) describeEvent(state wait.State) (string, []rule) {
 }
 
 // openSentence returns the start of a sentence about a share of the wait, which an activity completes.
-func (s situation) openSentence(state wait.State, share float64) (opening string, startsWithGroup bool) {
+func (s situation) openSentence(share float64) string {
 	part := formatShare(share)
 	statistic := statisticName(s.wait.Statistic)
 	latency := statistic + " latency"
 	l := parseLabels(s.wait.Metric)
-	isOwnWork := (state.Side == wait.Forwarder && state.Event.Reason() != wait.NoMember) || slices.Contains(
-		[]wait.Reason{wait.Processing, wait.Downstream, wait.Commit, wait.Reprocessing}, state.Event.Reason())
 	switch result.BaseName(s.wait.Metric) {
 	case metricname.ProduceStall, metricname.ProduceLatency:
-		return s.openWriteSentence(part, latency), false
+		return s.openWriteSentence(part, latency)
 	case metricname.RecordsLostBuffer, metricname.RecordsLostExpired:
-		return fmt.Sprintf("while records are lost, writes to %s spend %s of their time", s.topic.Name, part), false
+		return fmt.Sprintf("while records are lost, writes to %s spend %s of their time", s.topic.Name, part)
 	case metricname.DeliveryLatency:
-		return fmt.Sprintf("records for %s spend %s of their %s", s.group.Name, part, latency), false
+		return fmt.Sprintf("records for %s spend %s of their %s", s.group.Name, part, latency)
 	case metricname.LagTime:
-		if isOwnWork {
-			return fmt.Sprintf("%s spends %s of its time", s.group.Name, part), true
-		}
 		return fmt.Sprintf("%s of the %slag of %s is spent", part, textIf(s.wait.Statistic != wait.Max, statistic+" "),
-			s.group.Name), false
+			s.group.Name)
 	case metricname.ViewAge:
-		return fmt.Sprintf("%s of the %s %s is spent", part, statistic, s.wait.Metric), false
+		return fmt.Sprintf("%s of the %s %s is spent", part, statistic, s.wait.Metric)
 	}
-	return fmt.Sprintf("requests%s spend %s of their %s", textIf(l.caller != "", " of "+l.caller), part, latency), false
+	return fmt.Sprintf("requests%s spend %s of their %s", textIf(l.caller != "", " of "+l.caller), part, latency)
 }
 
 // formatShare returns a percentage, or "all".

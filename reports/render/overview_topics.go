@@ -221,7 +221,7 @@ func describeRoughFailedSends(set *result.Set, labels []string) string {
 	formatEnd := func(n float64) string { return formatCount(format.RoundSignificant(math.Floor(n), 1)) }
 	var parts []string
 	for _, l := range labels {
-		if i, isRough := year.RoughSumOfMeans(result.FailedSendMetricNames, l); isRough {
+		if i := year.IntervalOfYearlySum(result.FailedSendMetricNames, l); i.IsRough() {
 			parts = append(parts, formatEnd(i.Low)+" to "+formatEnd(i.High)+" for "+nameInLabels(l, "topic"))
 		}
 	}

@@ -67,7 +67,7 @@ func (t *Table) writeTerminal(out *terminalWriter) {
 }
 
 // splitColumns divides the columns that have content among as many tables as the given width requires. Row names get
-// up to 45 % of the width; longer ones are shortened so that they do not displace a column.
+// up to 45 % of the width; longer ones are wrapped so that they do not displace a column.
 func (t *Table) splitColumns(width int) [][]int {
 	nameWidth := min(t.rowNameColumnWidth(), width*9/20)
 	parts := [][]int{nil}
@@ -126,7 +126,11 @@ func (out *terminalWriter) writeTable(t *Table, shown []int) {
 	out.writeLine(b.String())
 	for _, r := range t.Rows {
 		b.Reset()
-		name := spaces(r.IndentWidth) + elideMiddle(r.Name, nameWidth-r.IndentWidth)
+		lines := r.wrapName(nameWidth)
+		for _, line := range lines[:len(lines)-1] {
+			out.writeLine(out.colourize(r.Style, line))
+		}
+		name := lines[len(lines)-1]
 		b.WriteString(out.colourize(r.Style, name) + spaces(nameWidth-displayWidth(name)))
 		for i, column := range shown {
 			cell := r.Cells[column]
@@ -136,6 +140,17 @@ func (out *terminalWriter) writeTable(t *Table, shown []int) {
 		}
 		out.writeLine(b.String())
 	}
+}
+
+// wrapName returns the indented lines of a row's name, at least one. Only a word that does not fit is shortened.
+func (r *TableRow) wrapName(width int) (lines []string) {
+	const continuation = 2
+	indent := r.IndentWidth
+	for _, line := range fillLines(strings.Split(r.Name, " "), " ", width-indent, continuation) {
+		lines = append(lines, spaces(indent)+elideMiddle(line, width-indent))
+		indent = r.IndentWidth + continuation
+	}
+	return lines
 }
 
 func (t *Table) columnWidths(shown []int) []int {

@@ -58,7 +58,7 @@ func (s *resolver) warnAboutFullDisk(spec *scenario.Spec, cluster int) {
 		empty.Clusters[cluster].FullLogs = false
 		first, _ := predictFullDisk(&empty, cluster)
 		when = "from the start, because it holds only about " + format.RoundedDuration(first.at) +
-			" of traffic, and needs " + format.DiskSize(full.bytes)
+			" of traffic, and needs " + full.formatNeededSize()
 	}
 	s.warnCaveat(diag.DisksTooSmall, s.rawClusterAt(cluster).node.Position,
 		"the disks are too small for the retained data: broker %d (%s) is full %s. A broker with a full disk stops. "+
@@ -235,7 +235,15 @@ func (d fullDisk) describeTime() string {
 	case d.at > d.move.At:
 		return after + ", given " + d.move.Reference()
 	}
-	return "before " + d.move.Reference() + " has finished, and needs " + format.DiskSize(d.bytes)
+	return "before " + d.move.Reference() + " has finished, and needs " + d.formatNeededSize()
+}
+
+// formatNeededSize uses a binary unit if the size of the disk has one.
+func (d fullDisk) formatNeededSize() string {
+	if d.broker.Hardware.Disk%unit.GiB == 0 {
+		return format.RoundedBytes(d.bytes)
+	}
+	return format.DiskSize(d.bytes)
 }
 
 // predictFullDisk returns the disk that fills first, with the initial settings of the topics or else with the final ones.

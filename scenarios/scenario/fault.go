@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A Fault is a failure or operational event that occurs at a fixed time or by a random process.
@@ -87,7 +88,7 @@ func (f *Fault) SkipWarning(i int, reason string) diag.Warning {
 	if f.IsSampled {
 		return diag.RandomFaultSkipped.Warning(SkippedRandomFaultsWarning)
 	}
-	return diag.FaultSkipped.Warningf("%s at %s was skipped: %s", f.label(i), f.At, reason)
+	return diag.FaultSkipped.Warningf("%s at %s was skipped: %s", f.label(i), format.ExactDuration(f.At), reason)
 }
 
 // EarlyStopProblem follows the name of a rolling restart in a warning of kind diag.RestartDoesNotWait.

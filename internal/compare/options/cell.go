@@ -22,10 +22,17 @@ type Cell struct {
 
 	perRun       []float64 // nil if chance has no part in the figure, or an unknown one
 	isLowerBound bool
-	bound        float64  // what a report shows if isLowerBound is set
-	hidden       *float64 // a figure that only the JSON has, because it would mislead
-	isUnlike     bool     // see compare.LacksWindows
-	isRough      bool     // see result.Set.RoughSumOfMeans
+	bound        float64         // what a report shows if isLowerBound is set
+	hidden       *float64        // a figure that only the JSON has, because it would mislead
+	isUnlike     bool            // see compare.LacksWindows
+	interval     result.Interval // see result.Set.IntervalOfYearlySum
+}
+
+// add adds the figure of another cluster.
+func (c *Cell) add(other *Cell) {
+	c.Value += other.Value
+	c.interval = c.interval.Plus(other.interval)
+	c.addPerRun(other.perRun)
 }
 
 func (c *Cell) addPerRun(values []float64) {

@@ -150,7 +150,7 @@ func (t *Table) newObjectiveColumn(first *result.ObjectiveResult, all []measure)
 		}
 		if o.Verdict == result.Fail && c.harm(cell.Value) < c.harm(c.limit) {
 			// The figure ends before the harm that decided, which the summary names.
-			cell = Cell{Value: math.NaN(), Text: "see above", hidden: &o.Observed}
+			cell = Cell{Value: math.NaN(), hidden: &o.Observed}
 		}
 		cell.Verdict = &o.Verdict
 		if o.IsLowerBound && !math.IsNaN(cell.Value) {
@@ -335,9 +335,7 @@ func (t *Table) newMeasureColumn(m *measure, labels string, analysis scenario.An
 			case math.IsNaN(merged.Value) || (!isSum && c.harm(cell.Value) > c.harm(merged.Value)):
 				merged = cell
 			case isSum && !math.IsNaN(cell.Value):
-				merged.Value += cell.Value
-				merged.isRough = merged.isRough || cell.isRough
-				merged.addPerRun(cell.perRun)
+				merged.add(&cell)
 			}
 		}
 

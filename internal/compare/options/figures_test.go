@@ -1,6 +1,7 @@
 package options
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -102,5 +103,37 @@ func TestStepsIncludeTheUpgradeAndTheProducers(t *testing.T) {
 		if got := table.Rows[1].describeSteps(table.today); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
+	}
+}
+
+func TestFailedSendsOfSeveralClustersAreRoughOnlyIfTheirSumIs(t *testing.T) {
+	t.Parallel()
+	yearWith := func(low, high float64) *result.Set {
+		failed := result.Metric{
+			Name: "records.lost.expired",
+			Mean: high / 2,
+			CI95: result.Interval{Low: low, High: high},
+		}
+		return &result.Set{Replications: 1, Years: &result.YearlyResult{Span: 1}, Metrics: []result.Metric{failed}}
+	}
+
+	for low, want := range map[float64]bool{0: true, 9000: false} {
+		o := newOption(t, "two", nil)
+		o.Set = yearWith(0, 500)
+		o.MoreRuns = []Run{{o.Spec, yearWith(low, 10_000)}}
+		if got := slices.ContainsFunc(tableOf(o).Columns, hasRoughFailedSends); got != want {
+			t.Errorf("0 to 500 plus %v to 10,000 is rough: %v", low, got)
+		}
+	}
+}
+
+func TestFailedOptionExplainsItsInconclusiveObjective(t *testing.T) {
+	t.Parallel()
+	small := newOption(t, "small", nil, result.Inconclusive, result.Fail)
+	small.Set.Objectives[0].Words = "met, but the disks are too small"
+
+	notes := tableOf(newOption(t, "today", nil, result.Pass, result.Pass), small).Notes
+	if !slices.Contains(notes, "small: records.lost.acked < 1 is inconclusive: met, but the disks are too small.") {
+		t.Error(notes)
 	}
 }

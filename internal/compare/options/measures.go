@@ -215,7 +215,7 @@ func (m *measure) read(run Run, labels string) (c Cell) {
 	case isLossMetric(m.sources()[0]) && !countsAllLosses(set, labels):
 	case m.sumOf != nil:
 		c.Value = set.SumOfMeans(m.sumOf, labels)
-		_, c.isRough = set.RoughSumOfMeans(m.sumOf, labels)
+		c.interval = set.IntervalOfYearlySum(m.sumOf, labels)
 		for _, name := range m.sumOf {
 			if part, found := set.Metric(name + labels); found && set.Years == nil {
 				c.addPerRun(part.PerRunValues("value"))

@@ -124,6 +124,7 @@ func survivalCell(s planpage.Survival) Cell {
 	return map[planpage.Survival]Cell{
 		planpage.UnknownSurvival:  {Value: math.NaN()},
 		planpage.StopsWrites:      {Text: "no: writes stop"},
+		planpage.FillsDisks:       {Text: "no: disks full"},
 		planpage.OverloadsBrokers: {Text: "no: overloaded"},
 		planpage.Survives:         {Value: 1, Text: "yes"},
 	}[s]

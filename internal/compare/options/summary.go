@@ -433,6 +433,7 @@ func (t *Table) addNotes() {
 	if len(specs) > 0 {
 		t.Notes = append(t.Notes, upgradeNotes(specs)...)
 	}
+	t.Notes = append(t.Notes, lists.Map(t.groupTexts(t.describeOmittedDoubt), t.label)...)
 	t.addCapacityNotes()
 	if t.HasUnlikeFigures() {
 		t.Notes = append(t.Notes, UnlikeNote)
@@ -446,8 +447,18 @@ func (t *Table) addNotes() {
 	}
 }
 
+// describeOmittedDoubt gives the reason for a row's first inconclusive objective, if the summary has only its failures.
+func (t *Table) describeOmittedDoubt(row int) []string {
+	r := &t.Rows[row]
+	o := lists.FindRef(r.results, func(o result.ObjectiveResult) bool { return o.Verdict == result.Inconclusive })
+	if o == nil || r.Verdict != result.Fail.String() {
+		return nil
+	}
+	return []string{o.Expression + " is inconclusive" + render.PrefixIfAny(": ", o.Words) + "."}
+}
+
 func hasRoughFailedSends(c Column) bool {
-	return c.family() == rejectedLoss && slices.ContainsFunc(c.Cells, func(x Cell) bool { return x.isRough })
+	return c.family() == rejectedLoss && slices.ContainsFunc(c.Cells, func(x Cell) bool { return x.interval.IsRough() })
 }
 
 // addCapacityNotes names the limits behind the figures of the capacity.

@@ -263,6 +263,7 @@ func TestSurvivalNeedsCapacityAndReplicas(t *testing.T) {
 		newOption(t, "today", nil),
 		newOption(t, "strict", []string{"topics.t.config.min.insync.replicas=3"}),
 		newOption(t, "busy", []string{"producers.p.rate=500 MB/s", "topics.t.config.retention.ms=600000"}),
+		newOption(t, "full", []string{"cluster.hardware={profile: m7g.large, disk: 1 GB}"}),
 		newOption(t, "single", []string{
 			"cluster={brokers: 1, controllers: 1}",
 			"topics.t.replication_factor=1",
@@ -270,7 +271,8 @@ func TestSurvivalNeedsCapacityAndReplicas(t *testing.T) {
 		}))
 
 	got := lists.Map(table.Column("survives.broker").Cells, func(c Cell) string { return c.Text })
-	if want := []string{"yes", "no: writes stop", "no: overloaded", "no: writes stop"}; !slices.Equal(got, want) {
+	want := []string{"yes", "no: writes stop", "no: overloaded", "no: disks full", "no: writes stop"}
+	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

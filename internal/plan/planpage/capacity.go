@@ -26,6 +26,7 @@ type Survival uint8
 const (
 	UnknownSurvival Survival = iota
 	StopsWrites
+	FillsDisks
 	OverloadsBrokers
 	Survives
 )
@@ -73,7 +74,11 @@ func (c *Cluster) survival(failure sizing.ClusterState, guaranteeKind string) Su
 	if failure != c.PlanningRequest.Demand.ToleratedFailure {
 		tested = &Cluster{Spec: c.Spec, PlanningRequest: &request, BrokerCapacity: c.BrokerCapacity}
 	}
-	if firstClusterLimit(tested.assess().Limits).Traffic < 1 || isOverloadedByFailure(new(tested.tightestUsage())) {
+
+	switch first := firstClusterLimit(tested.assess().Limits); {
+	case first.Traffic < 1 && first.IsDiskSpace():
+		return FillsDisks
+	case first.Traffic < 1 || isOverloadedByFailure(new(tested.tightestUsage())):
 		return OverloadsBrokers
 	}
 	return Survives

@@ -139,6 +139,8 @@ func TestOwnZonesDoNotReplaceThoseOfTheRepository(t *testing.T) {
 	for _, c := range []struct{ cluster, own string }{
 		{"brokers: [{rack: a}, {rack: a}, {rack: a}]", "racks: 3"},
 		{"racks: 2 # source: values.yaml:3\n  brokers: 3", "zones: [a, b, c]"},
+		{"brokers: 3 # guess: none was found\n ", "brokers: [{rack: a}, {rack: b}, {rack: c}]"},
+		{"racks: 2\n  brokers: 3 # guess: none was found\n ", "brokers: [{az: a}, {az: b}, {az: c}]"},
 	} {
 		draft := strings.Replace(testDraft, "brokers: 3", c.cluster, 1)
 		_, _, problems := complete(draft, header+"cluster: {"+c.own+"}")

@@ -116,7 +116,7 @@ func (m *merger) merge(path string, own, found entry, imported *node) entry {
 		source = imported.ImportedFrom
 	}
 
-	switch zoneConflict := m.findZoneConflict(path); {
+	switch zoneConflict := m.findZoneConflict(path, own.Value); {
 	case zoneConflict != "" && !isOverride:
 		m.errorf(own.Position, "%s: %s delete this value, or end its line with %q to use it anyway",
 			path, zoneConflict, overrideComment)
@@ -141,14 +141,19 @@ func (m *merger) merge(path string, own, found entry, imported *node) entry {
 
 // findZoneConflict returns the start of an error if the user's value at a path would hide where the repository puts the
 // replicas. Otherwise it returns "".
-func (m *merger) findZoneConflict(path string) string {
+func (m *merger) findZoneConflict(path string, own *node) string {
+	hasZone := func(broker *node) bool {
+		return cmp.Or(broker.Get("rack"), broker.Get("zone"), broker.Get("az")) != nil
+	}
+	placesBrokers := path == "cluster.brokers" && slices.ContainsFunc(own.ItemsOrNil(), hasZone)
+
 	switch {
-	case path != "cluster.racks" && path != "cluster.zones":
+	case path != "cluster.racks" && path != "cluster.zones" && !placesBrokers:
 	case len(m.cluster.ItemsAt("brokers")) > 0:
 		return "the repository assigns each broker to its zone;"
 	case m.cluster.Get("racks") == nil:
 		return "no rack awareness was found in the repository, so all replicas can be in one zone; add it there,"
-	case path == "cluster.zones":
+	case path != "cluster.racks":
 		return "only the key racks is compared with the repository; use that key,"
 	}
 	return ""

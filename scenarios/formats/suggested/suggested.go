@@ -34,8 +34,9 @@ func Crash(target string, at failure.Time) failure.Fault {
 // WriteObjectives adds the failures of a year, and then the list of objectives, which the caller may continue.
 // doubt is the reason why the fleet is a guess, or "".
 func WriteObjectives(w *writer.Writer, fleet scenario.MachineKind, doubt string) {
-	w.Lines("# Typical failures of a year, on network volumes (aws_ebs), on the local disks of",
-		"# cloud instances (aws_nvme), or in your own data centre (own_hdd).",
+	w.Lines("# The random failures for period=year. The fleet is aws_ebs (network volumes),",
+		"# aws_nvme (local disks of cloud instances) or own_hdd (your own data centre).",
+		"# include adds failures to those of its brokers, disks and zones.",
 		"# The human error wipes three brokers. It is excluded because its guessed rate",
 		"# would hide the effect of your settings. The output still shows the nines with it.")
 	if doubt == "" {
@@ -45,7 +46,7 @@ func WriteObjectives(w *writer.Writer, fleet scenario.MachineKind, doubt string)
 		w.Commented("    - fleet: "+fleet.Name(), scenario.GuessComment+" "+doubt)
 		w.Lines("      include: [network, producers]", "      exclude: [human_error]")
 	}
-	w.Lines("# Set your own limits. `kafkasim plan` skips a suggested line until you change it.", "objectives:")
+	w.Lines("# Set your own limits. You can ignore the checksums in brackets.", "objectives:")
 	WriteItems(w, objectives...)
 }
 
