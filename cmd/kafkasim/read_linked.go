@@ -59,7 +59,7 @@ func (s *session) scanLinkedRepository(
 			return nil, nil, err
 		}
 	}
-	return project.generateDay(chosen, scenarioPath, true, link.ListSizedProducers())
+	return project.generateDay(chosen, scenarioPath, true, link.ListProducers())
 }
 
 // generateDay returns the scenario of an environment for the file at target, and notes on what it leaves out.
@@ -67,10 +67,10 @@ func (p *loadedProject) generateDay(
 	chosen *audit.Target,
 	target string,
 	isLinked bool,
-	sizedProducers []string,
+	producers map[string]inventory.StatedProducer,
 ) (*draft.Draft, []inventory.Note, error) {
 	d, err := p.GenerateDay(chosen, draft.Options{
-		Reference: p.referenceFrom(target), HasStandInPerTopic: isLinked, SizedProducers: sizedProducers,
+		Reference: p.referenceFrom(target), HasStandInPerTopic: isLinked, StatedProducers: producers,
 	})
 	if err != nil {
 		return nil, nil, err

@@ -161,7 +161,7 @@ func (l *useList) addClusters(spec *scenario.Spec) {
 	l.addIf(spec.HasCompactedTopic(), "compaction", "compaction")
 	l.addIf(spec.HasTieredStorage(), "tiered_storage", "tiered storage")
 	l.addIf(spec.HasFollowerFetching(), "follower_fetching", "fetching from followers")
-	l.addIf(spec.MayFillDisks(), "disk_size", "disks that can fill up")
+	l.addIf(spec.MayFillDisks(), "disk_size", "disk usage")
 	l.addIf(spec.UsesTLS(), "tls", "TLS to clients or between brokers")
 	l.addIf(len(spec.Services) > 0, "services", "services")
 	l.addIf(spec.HasRollout(), "rollouts", "rollouts")

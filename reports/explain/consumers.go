@@ -24,6 +24,10 @@ func (s situation) describeLongPoll() string {
 			" sends no heartbeats during a slow record, and is evicted after " + s.sessionTimeout()
 	}
 	limit := s.consumerSetting("max.poll.interval.ms", duration(g.Config.MaxPollInterval))
+	if perRecord > g.Config.MaxPollInterval {
+		return fmt.Sprintf("a single record%s takes %s, more than %s, and consumers are evicted",
+			s.ofGroupUnlessNamed(), duration(perRecord), limit)
+	}
 	poll := wait.ToDuration(
 		float64(g.Config.MaxPollRecords) * perRecord.Seconds() / float64(max(1, g.Processing.Threads)),
 	)

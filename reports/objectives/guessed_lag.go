@@ -59,7 +59,7 @@ func guessedLag(reason string, guesses []scenario.LoadGuess) limitation {
 // AdviseOnGuesses returns a sentence, without its period, on how to replace some guesses. It also fits a file
 // with a repository key, whose guesses are not in the file.
 func AdviseOnGuesses(guesses []scenario.LoadGuess) string {
-	return "Fill in " + NameGuesses(guesses) + ", without a guess comment (or use --set)"
+	return "Fill in " + NameGuesses(guesses) + ", and delete any # guess comment there (or use --set)"
 }
 
 // NameGuesses lists the first keys of each kind of guess.

@@ -90,7 +90,7 @@ func collectCauses(set *result.Set) (all []listedCause) {
 	}
 
 	if year := set.Yearly; year != nil && year.Cause != nil {
-		text := "in one simulated incident, " + cmp.Or(year.Cause.Why, "the cause is unknown")
+		text := "in the kind of incident that contributes most, " + cmp.Or(year.Cause.Why, "the cause is unknown")
 		text += PrefixIfAny(". The year's losses by kind of incident: ", describeLargestYearlyCauses(year, true))
 		all = append(all, listedCause{year.Cause, year, firstMissedObjective(set, year), lineIfAny(whyLabel, text)})
 	}

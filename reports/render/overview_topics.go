@@ -258,7 +258,8 @@ func describeWorstTruncation(set *result.Set) string {
 	if most == 0 {
 		return ""
 	}
-	return "The worst faults remove " + records + " records from " + topic + ", including those already read."
+	return "The worst faults remove " + records + " records from " + topic +
+		". The table counts only those that had not been read."
 }
 
 // describeUnreadTopics returns a note on the topics without a group, if other topics have one and the table shows a

@@ -232,7 +232,7 @@ func summarizeWorstCase(set *result.Set) []SummaryLine {
 	}
 	text := describePrevention(loss)
 	if len(loss.Prevention) > 0 { // The settings were tested against one sequence only.
-		text = "a change to " + text + ", would prevent it for the worst faults found, but perhaps not for others"
+		text = "a change to " + text + ", would prevent the loss from the worst faults found, but perhaps not from others"
 	}
 	return lineIfAny("Worst loss", text)
 }

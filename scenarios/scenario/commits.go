@@ -77,7 +77,8 @@ func (s *Spec) missingCrashWarnings() []Problem {
 					Doubt: true,
 					Message: "skipped records are not counted for group " + g.Name +
 						", because its consumers never crash in this simulation. With " + g.Client.Name() +
-						"'s " + mechanism + ", each crash can skip records; add a random consumer_crash fault",
+						"'s " + mechanism + ", each crash can skip records; to count them, add a fault such as " +
+						"{at: 1 min, kind: consumer_crash, target: member 1 of " + g.Name + "}",
 				},
 			}
 		}

@@ -80,8 +80,8 @@ func (s *Spec) DescribeCompressionRatios() string {
 		note += " Bytes in trace files count as already compressed."
 	}
 	if anyAssumed {
-		note += " Set compression_ratio to your own figure, or to 1 if rate and record_size were measured after " +
-			"compression."
+		note += " Set a producer's compression_ratio to your own figure, or to 1 if rate and record_size were " +
+			"measured after compression."
 	}
 	return note
 }

@@ -127,6 +127,21 @@ func TestFailedSendsOfSeveralClustersAreRoughOnlyIfTheirSumIs(t *testing.T) {
 	}
 }
 
+func TestNinesOfAllTopicsAreNotTitledAfterTodaysWeakest(t *testing.T) {
+	t.Parallel()
+	for statistic, want := range map[string]string{
+		"durability.stored.nines": "lowest nines", "durability.stored.nines{topic=t}": "nines of t",
+	} {
+		o := newOption(t, "today", nil)
+		o.Set.Objectives = []result.ObjectiveResult{
+			{Expression: statistic + " >= 7", Metric: "durability.stored.nines{topic=t}", Unit: "nines"},
+		}
+		if got := tableOf(o).Columns[0].Title; got != want {
+			t.Errorf("%s has the title %q, want %q", statistic, got, want)
+		}
+	}
+}
+
 func TestFailedOptionExplainsItsInconclusiveObjective(t *testing.T) {
 	t.Parallel()
 	small := newOption(t, "small", nil, result.Inconclusive, result.Fail)

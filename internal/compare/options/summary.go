@@ -443,7 +443,7 @@ func (t *Table) addNotes() {
 	}
 	if bill := t.Column(billName); bill != nil && !bill.hasSameText() {
 		t.Notes = append(t.Notes, "The bill has list prices for brokers, volumes, controllers and cross-zone traffic, "+
-			"and one core for each consumer pod.")
+			"and one core for each consumer pod. Unless you set cluster.hardware, it has the cheapest brokers that fit.")
 	}
 }
 

@@ -189,7 +189,7 @@ func (b *builder) addStandInProducers() {
 	}
 	producerCounts := b.countProducersByTopic()
 	for i := range b.topics {
-		if name := b.topics[i].Name; producerCounts[name] == 0 {
+		if name := b.topics[i].Name; producerCounts[name] == 0 && !b.hasStatedProducer(name) {
 			other.topics = append(other.topics, name)
 		}
 	}
@@ -202,7 +202,7 @@ func (b *builder) addStandInProducers() {
 		standIns := traffic.splitByRate(other)
 		if b.HasStandInPerTopic {
 			standIns = lists.Map(other.topics, func(name string) client {
-				return client{name: toName("producer-of-" + name), topics: []string{name}}
+				return client{name: standInName(name), topics: []string{name}}
 			})
 		}
 		for _, p := range standIns {
@@ -212,6 +212,15 @@ func (b *builder) addStandInProducers() {
 			}
 		}
 	}
+}
+
+func standInName(topic string) string { return toName("producer-of-" + topic) }
+
+// hasStatedProducer reports whether the user has assigned a topic to a known producer, and has no use for a stand-in.
+func (b *builder) hasStatedProducer(topic string) bool {
+	standIn := b.StatedProducers[standInName(topic)]
+	writesIt := func(p client) bool { return slices.Contains(b.StatedProducers[p.name].Topics, topic) }
+	return !standIn.HasRate && !standIn.HasRecordSize && slices.ContainsFunc(b.producers, writesIt)
 }
 
 func (b *builder) countProducersByTopic() map[string]int {
@@ -380,7 +389,7 @@ func (b *builder) writeProducers() {
 func (b *builder) writeRecordSize(p *client) {
 	const rejection = "a guessed record of 1 KiB exceeds a size limit, so a smaller one is used if it fits"
 	for _, size := range []string{"1 KiB", "512 B", "256 B", "64 B"} {
-		if id := p.name + " " + size; !b.rejected[id] && !slices.Contains(b.SizedProducers, p.name) {
+		if id := p.name + " " + size; !b.rejected[id] && !b.StatedProducers[p.name].HasRecordSize {
 			b.guess("    record_size", size, "not read from the files")
 			b.origins[b.out.Len()] = origin{id: id, source: p.Location, rejection: rejection}
 			b.entries[len(b.entries)-1].recordSizeLine = b.out.Len()

@@ -31,7 +31,7 @@ type Options struct {
 	// HasStandInPerTopic gives each topic without a known producer its own, so that a new topic cannot take a share of a
 	// rate that the user has given for others.
 	HasStandInPerTopic bool
-	SizedProducers     []string // those whose record size the user states, so that its guess need not fit any limit
+	StatedProducers    map[string]inventory.StatedProducer // by name
 	Paths              configfile.Paths
 	// IsInternal keeps the names of files in the comments from which an audit reads the locations of values.
 	IsInternal bool

@@ -57,15 +57,21 @@ func (f *File) Complete(draft []byte, notes []inventory.Note, hazards []inventor
 	return []byte(f.withoutMergedSections() + w.String())
 }
 
-// ListSizedProducers returns the names of the producers whose record size the file states.
-func (f *File) ListSizedProducers() (names []string) {
+// ListProducers returns what the file states about its producers, by name.
+func (f *File) ListProducers() map[string]inventory.StatedProducer {
 	m := &merger{File: f}
+	states := func(e entry) bool { return e.Value != nil && m.hasFigure(e) }
+
+	all := map[string]inventory.StatedProducer{}
 	for _, item := range f.root.ItemsAt("producers") {
-		if size := findEntry(item, "record_size"); size.Value != nil && m.hasFigure(size) {
-			names = append(names, scenariotree.EntryName(item))
+		p := inventory.StatedProducer{HasRecordSize: states(findEntry(item, "record_size"))}
+		if topics := findEntry(item, "topics"); states(topics) {
+			p.Topics = lists.Map(topics.Value.Items, (*node).TrimmedText)
 		}
+		p.HasRate = states(findEntry(item, "rate"))
+		all[scenariotree.EntryName(item)] = p
 	}
-	return names
+	return all
 }
 
 // withoutMergedSections returns the user's file with blank lines in place of the repository key and those sections.

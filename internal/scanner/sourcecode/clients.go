@@ -17,7 +17,7 @@ import (
 // The normalized keys of what is not a setting, in all libraries.
 const (
 	groupKeys     = "groupid groupname consumergroup applicationid"
-	topicKeys     = "topic topics grouptopics consumetopics defaultproducetopic subscription topicpattern pattern"
+	topicKeys     = "topic topics grouptopics consumetopics subscription topicpattern pattern"
 	replicaKeys   = "replicas replicationfactor"
 	partitionKeys = "partitions numpartitions"
 )
@@ -97,8 +97,10 @@ func (s *search) add(at site, homes []*syntax.Node, e *evaluator, config value) 
 		for i := range c.Settings {
 			s.addCases(&c.Settings[i], at, scope, e)
 		}
-		if at.role != both || scope == consumerScope {
-			c.Topics = e.topics(config)
+		if at.role == both && scope == producerScope {
+			c.Topics = e.topics(config, "defaultproducetopic") // franz-go's; the other keys are the consumer's
+		} else {
+			c.Topics = e.topics(config, topicKeys)
 		}
 		s.clients = append(s.clients, &c)
 	}
@@ -188,9 +190,9 @@ func alternatives(v value) (all []configfile.Property) {
 	return all
 }
 
-func (e *evaluator) topics(config value) (all []configfile.Property) {
+func (e *evaluator) topics(config value, keys string) (all []configfile.Property) {
 	for _, b := range config.bindings {
-		if syntax.HasWord(topicKeys, b.key) {
+		if syntax.HasWord(keys, b.key) {
 			own := newEvaluator(e.index, e.callers) // Its guesses concern only the topic.
 			v := own.evaluate(b.node, b.frame)
 			for _, p := range alternatives(v) {

@@ -17,6 +17,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/formats/dependency"
 	"github.com/kafkasim/kafkasim/scenarios/formats/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 // readProjects returns the files of each repository in the archive.
@@ -78,7 +79,12 @@ func describe(d *draft.Draft) (rows []string) {
 			scenario.CommitAfterProcessing: "after_processing", scenario.CommitAfterEachPoll: "after_each_poll",
 			scenario.CommitBeforeProcessing: "before_processing@" + d.EarlyCommits["consumers."+g.Name].String(),
 		}[g.Commit]
-		rows = append(rows, "consumers."+g.Name+".commit="+commit)
+		topics := lists.Map(g.Topics, func(t int) string { return d.Spec.Topics[t].Name })
+		rows = append(rows, "consumers."+g.Name+".commit="+commit, "reads "+g.Name+" "+strings.Join(topics, ","))
+	}
+	for i := range d.Spec.Producers {
+		p := &d.Spec.Producers[i]
+		rows = append(rows, "writes "+p.Name+" "+d.Spec.Topics[p.Topic].Name)
 	}
 	for name, spelling := range d.Spellings { // order: only membership is tested
 		rows = append(rows, "spelling "+name+" "+spelling)

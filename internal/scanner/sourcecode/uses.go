@@ -71,7 +71,7 @@ func (s *search) addUse(at site) (variants []*client) {
 		e.find(config.bindings, acksKeys) // The value counts as read.
 		return nil
 	}
-	topics := e.topics(config)
+	topics := e.topics(config, topicKeys)
 	if at.role == subscribe && !config.hasKeys() {
 		topics = alternatives(config)
 	}

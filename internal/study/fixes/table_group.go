@@ -57,6 +57,7 @@ func pollSettings() []setting {
 			key:          "config.max.poll.interval.ms",
 			unit:         millis,
 			ladder:       times(2, 4, 10),
+			with:         pollSingleSlowRecords,
 			benefit:      "a slow poll then finishes in time",
 			tradeOff:     "a hung consumer keeps its partitions longer, and rebalances wait longer for busy consumers",
 		},
@@ -100,6 +101,15 @@ func pollSettings() []setting {
 			tradeOff: "every update is written to the changelog and sent downstream",
 		},
 	}
+}
+
+// pollSingleSlowRecords limits a poll to one record if even that exceeds today's interval.
+func pollSingleSlowRecords(t *target, _ value) overrides {
+	isSlow := t.group.Processing.TotalTimePerRecord() > t.group.Config.MaxPollInterval
+	if isSlow && recordsPerPoll(t) > 1 && !t.rejects("max.poll.records", "1") {
+		return overrides{t.setNumber("config.max.poll.records", count, 1)}
+	}
+	return nil
 }
 
 // commitLoadSettings repeats the rows that avoid synchronous commits, for a coordinator whose CPU they keep busy.

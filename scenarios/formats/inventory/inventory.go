@@ -369,3 +369,9 @@ func nearestClusters(all []*Cluster, name, file string) []*Cluster {
 func isNextTo(file, other string) bool {
 	return clue.Nearness(file, other) >= strings.Count(other, "/")
 }
+
+// A StatedProducer holds what a linked scenario adds to the repository's files about a producer.
+type StatedProducer struct {
+	Topics                 []string
+	HasRate, HasRecordSize bool
+}

@@ -65,6 +65,16 @@ consumers:
 faults: [{at: 10 min, kind: slow_downstream, target: members of g, factor: 5, duration: 1 h}]
 objectives: [max(lag.time) < 10 min]
 ---
+# fix: consumers.g.config.max.poll.interval.ms= consumers.g.config.max.poll.records=1
+scenario: slow-record
+duration: 10 min
+runs: 2
+cluster: {brokers: 3}
+topics: [{name: t, partitions: 1, replication_factor: 3}]
+producers: [{name: api, topic: t, record_size: 1 KiB, rate: 2/min}]
+consumers: [{group: g, topics: [t], members: 1, processing: 10 s, config: {max.poll.interval.ms: 6000}}]
+objectives: [max(lag.time) < 2 min]
+---
 # long: true
 # fix: cluster.hardware.disk=
 # priced: true
