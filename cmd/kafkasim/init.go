@@ -199,6 +199,9 @@ func (s *session) describeNextSteps(path string, text []byte) (lines []string) {
 
 	if guesses := spec.LoadGuesses(); len(guesses) > 0 {
 		advice := initMessage{text: "The lag rests on guesses. " + objectives.AdviseOnGuesses(guesses) + "."}
+		if t.link != nil {
+			advice.text = "The lag rests on guesses. Fill in " + objectives.NameGuesses(guesses) + " (or use --set)."
+		}
 		lines = append(lines, advice.shortened(maxMessageLines, initColumns).wrap(min(s.initWidth(), initColumns)))
 	}
 	if len(spec.Warnings) > 0 {

@@ -29,7 +29,7 @@ faults: # Broker 1 is cut off from its followers, its ISRs shrink to itself, and
   - {at: 12 h, kind: partition, duration: 1 min,
      between: [[broker 1], [broker 2, broker 3, broker 5, broker 6, broker 8, broker 9]]}
   - {at: 12 h 1 min, kind: broker_crash, target: broker 1, duration: 10 min}
-# Typical failures, for period=year. The guessed rate of human errors would hide the settings.
+# For period=year: typical failures on AWS, plus network and producer faults, without human errors.
 year: {faults: [{fleet: aws_nvme, include: [network, producers], exclude: [human_error]}]}
 objectives:
   - durability.stored.nines{period=year} >= 5

@@ -139,11 +139,11 @@ faults:
   - {at: 12 h, kind: broker_crash, target: leader of orders-0, duration: 20 s} # suggested
 # The random failures for period=year. The fleet is aws_ebs (network volumes),
 # aws_nvme (local disks of cloud instances) or own_hdd (your own data centre).
-# include adds failures to those of its brokers, disks and zones.
+# It always has failures of brokers, disks and zones. include adds other kinds.
 # The human error wipes three brokers. It is excluded because its guessed rate
 # would hide the effect of your settings. The output still shows the nines with it.
 year: {faults: [{fleet: own_hdd, include: [network, producers], exclude: [human_error]}]}
-# Set your own limits. You can ignore the checksums in brackets.
+# Set your own limits.
 objectives:
   - durability.stored.nines{period=year} >= 4 # suggested
   - loss.worst.acked{faults=2} == 0           # suggested

@@ -146,7 +146,12 @@ func (out *terminalWriter) writeTable(t *Table, shown []int) {
 func (r *TableRow) wrapName(width int) (lines []string) {
 	const continuation = 2
 	indent := r.IndentWidth
-	for _, line := range fillLines(strings.Split(r.Name, " "), " ", width-indent, continuation) {
+	words := splitKeepingUnits(r.Name, " ")
+	if len(words) == 0 || displayWidth(r.Name) <= width-indent {
+		words = []string{r.Name}
+	}
+
+	for _, line := range fillLines(words, " ", width-indent, continuation) {
 		lines = append(lines, spaces(indent)+elideMiddle(line, width-indent))
 		indent = r.IndentWidth + continuation
 	}

@@ -238,7 +238,7 @@ func (d fullDisk) describeTime() string {
 	return "before " + d.move.Reference() + " has finished, and needs " + d.formatNeededSize()
 }
 
-// formatNeededSize uses a binary unit if the size of the disk has one.
+// formatNeededSize uses a binary unit if the disk has whole GiB.
 func (d fullDisk) formatNeededSize() string {
 	if d.broker.Hardware.Disk%unit.GiB == 0 {
 		return format.RoundedBytes(d.bytes)

@@ -63,7 +63,7 @@ func (g *Group) SkipsRecordsByDefault() bool {
 
 // missingCrashWarnings returns a caveat for the first group that can skip records in a crash, if no
 // fault makes its consumers crash. The typical failures of a year include no such fault.
-func (s *Spec) missingCrashWarnings() []Problem {
+func (s *Spec) missingCrashWarnings(faultsKey string) []Problem {
 	for i := range s.Groups {
 		crashes := func(f Fault) bool { return f.Kind == ConsumerCrash && f.Target.Group == i }
 		if g := &s.Groups[i]; g.SkipsRecordsByDefault() && !slices.ContainsFunc(s.Faults, crashes) {
@@ -77,8 +77,8 @@ func (s *Spec) missingCrashWarnings() []Problem {
 					Doubt: true,
 					Message: "skipped records are not counted for group " + g.Name +
 						", because its consumers never crash in this simulation. With " + g.Client.Name() +
-						"'s " + mechanism + ", each crash can skip records; to count them, add a fault such as " +
-						"{at: 1 min, kind: consumer_crash, target: member 1 of " + g.Name + "}",
+						"'s " + mechanism + ", each crash can skip records; to count them, add to " + faultsKey +
+						": {kind: consumer_crash, each: client, process: exponential, mtbf: 90 d, duration: 1 min}",
 				},
 			}
 		}

@@ -52,7 +52,11 @@ func (s *Spec) ExtendedToYears(n int) *Spec {
 	}
 	yearly.applyYearFaults()
 	yearly.ApplyDefaultZonesIfLost()
-	yearly.Warnings = append(yearly.Warnings, yearly.missingCrashWarnings()...)
+	faultsKey := "faults"
+	if s.YearFaults != nil {
+		faultsKey = "year.faults"
+	}
+	yearly.Warnings = append(yearly.Warnings, yearly.missingCrashWarnings(faultsKey)...)
 	yearly.SHA256 = yearly.ComputeHash()
 	if s.YearFaults != nil || s.NeedsYearlyModel() {
 		return &yearly

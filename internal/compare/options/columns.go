@@ -132,7 +132,7 @@ func (t *Table) newObjectiveColumn(first *result.ObjectiveResult, all []measure)
 	m := lists.FindRef(all, func(m measure) bool { return m.metric == base && m.statistic == first.Function() })
 	if m != nil {
 		c.Title = t.title(m, labels, analysis)
-		if c.Unit == "nines" && c.isOfPart && !strings.Contains(statistic, "topic=") {
+		if first.WeakestTopic != "" {
 			c.Title = "lowest " + t.title(m, "", analysis) // Each option is judged by its own weakest topic.
 		}
 	}

@@ -129,15 +129,11 @@ func TestFailedSendsOfSeveralClustersAreRoughOnlyIfTheirSumIs(t *testing.T) {
 
 func TestNinesOfAllTopicsAreNotTitledAfterTodaysWeakest(t *testing.T) {
 	t.Parallel()
-	for statistic, want := range map[string]string{
-		"durability.stored.nines": "lowest nines", "durability.stored.nines{topic=t}": "nines of t",
-	} {
+	for weakest, want := range map[string]string{"t": "lowest nines", "": "nines of t"} {
 		o := newOption(t, "today", nil)
-		o.Set.Objectives = []result.ObjectiveResult{
-			{Expression: statistic + " >= 7", Metric: "durability.stored.nines{topic=t}", Unit: "nines"},
-		}
+		o.Set.Objectives = []result.ObjectiveResult{{Metric: "durability.stored.nines{topic=t}", WeakestTopic: weakest}}
 		if got := tableOf(o).Columns[0].Title; got != want {
-			t.Errorf("%s has the title %q, want %q", statistic, got, want)
+			t.Errorf("the title is %q, want %q", got, want)
 		}
 	}
 }
@@ -148,7 +144,10 @@ func TestFailedOptionExplainsItsInconclusiveObjective(t *testing.T) {
 	small.Set.Objectives[0].Words = "met, but the disks are too small"
 
 	notes := tableOf(newOption(t, "today", nil, result.Pass, result.Pass), small).Notes
-	if !slices.Contains(notes, "small: records.lost.acked < 1 is inconclusive: met, but the disks are too small.") {
+	if !slices.Contains(
+		notes,
+		"small: It is inconclusive on records.lost.acked < 1: met, but the disks are too small.",
+	) {
 		t.Error(notes)
 	}
 }

@@ -433,7 +433,7 @@ func (t *Table) addNotes() {
 	if len(specs) > 0 {
 		t.Notes = append(t.Notes, upgradeNotes(specs)...)
 	}
-	t.Notes = append(t.Notes, lists.Map(t.groupTexts(t.describeOmittedDoubt), t.label)...)
+	t.Notes = append(t.Notes, lists.Map(t.groupTexts(t.describeOmittedDoubts), t.label)...)
 	t.addCapacityNotes()
 	if t.HasUnlikeFigures() {
 		t.Notes = append(t.Notes, UnlikeNote)
@@ -447,14 +447,17 @@ func (t *Table) addNotes() {
 	}
 }
 
-// describeOmittedDoubt gives the reason for a row's first inconclusive objective, if the summary has only its failures.
-func (t *Table) describeOmittedDoubt(row int) []string {
+// describeOmittedDoubts explains the first inconclusive objective of a row that other reasons rule out, and the first
+// without data.
+func (t *Table) describeOmittedDoubts(row int) (sentences []string) {
 	r := &t.Rows[row]
-	o := lists.FindRef(r.results, func(o result.ObjectiveResult) bool { return o.Verdict == result.Inconclusive })
-	if o == nil || r.Verdict != result.Fail.String() {
-		return nil
+	for _, verdict := range []result.Verdict{result.Inconclusive, result.NoData} {
+		o := lists.FindRef(r.results, func(o result.ObjectiveResult) bool { return o.Verdict == verdict })
+		if o != nil && r.IsRuledOut() && !slices.Contains(r.misses, describeDoubt(o)) {
+			sentences = append(sentences, "It "+describeDoubt(o)+".")
+		}
 	}
-	return []string{o.Expression + " is inconclusive" + render.PrefixIfAny(": ", o.Words) + "."}
+	return sentences
 }
 
 func hasRoughFailedSends(c Column) bool {

@@ -218,9 +218,8 @@ func standInName(topic string) string { return toName("producer-of-" + topic) }
 
 // hasStatedProducer reports whether the user has assigned a topic to a known producer, and has no use for a stand-in.
 func (b *builder) hasStatedProducer(topic string) bool {
-	standIn := b.StatedProducers[standInName(topic)]
 	writesIt := func(p client) bool { return slices.Contains(b.StatedProducers[p.name].Topics, topic) }
-	return !standIn.HasRate && !standIn.HasRecordSize && slices.ContainsFunc(b.producers, writesIt)
+	return !b.StatedProducers[standInName(topic)].HasFigure && slices.ContainsFunc(b.producers, writesIt)
 }
 
 func (b *builder) countProducersByTopic() map[string]int {
@@ -365,7 +364,9 @@ func (b *builder) writeProducers() {
 		b.writeClientTopics(p)
 		b.writeClientLibrary(p)
 		b.writeInstances(p)
-		if traffic.shares != nil && (p.application == nil || (len(p.topics) == 1 && p.topicDoubt == "")) {
+		isAdded := func(topic string) bool { return !slices.Contains(p.topics, topic) }
+		isMeasured := traffic.shares != nil && (p.application == nil || (len(p.topics) == 1 && p.topicDoubt == ""))
+		if isMeasured && !slices.ContainsFunc(b.StatedProducers[p.name].Topics, isAdded) {
 			b.cite("    rate: "+b.formatRate(rate), b.Paths.Of(traffic.file))
 		} else {
 			b.guess("    rate", b.formatRate(rate), traffic.source)

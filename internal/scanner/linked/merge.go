@@ -68,7 +68,7 @@ func (f *File) ListProducers() map[string]inventory.StatedProducer {
 		if topics := findEntry(item, "topics"); states(topics) {
 			p.Topics = lists.Map(topics.Value.Items, (*node).TrimmedText)
 		}
-		p.HasRate = states(findEntry(item, "rate"))
+		p.HasFigure = slices.ContainsFunc(withoutName(item), m.hasFigure)
 		all[scenariotree.EntryName(item)] = p
 	}
 	return all
@@ -148,8 +148,8 @@ func (m *merger) merge(path string, own, found entry, imported *node) entry {
 // findZoneConflict returns the start of an error if the user's value at a path would hide where the repository puts the
 // replicas. Otherwise it returns "".
 func (m *merger) findZoneConflict(path string, own *node) string {
-	hasZone := func(broker *node) bool {
-		return cmp.Or(broker.Get("rack"), broker.Get("zone"), broker.Get("az")) != nil
+	hasZone := func(broker *node) bool { // A broker's other keys are the names for its rack.
+		return slices.ContainsFunc(broker.Keys(), func(key string) bool { return key != "hardware" })
 	}
 	placesBrokers := path == "cluster.brokers" && slices.ContainsFunc(own.ItemsOrNil(), hasZone)
 
@@ -183,8 +183,7 @@ func (m *merger) mergeItems(section string, own, found, imported *node) {
 	for i, item := range own.Items {
 		name := names[i]
 		hasName := func(n *node) bool { return scenariotree.EntryName(n) == name }
-		isName := func(e entry) bool { return e.Key == "name" || e.Key == "group" }
-		values := slices.DeleteFunc(slices.Clone(item.Entries), isName)
+		values := withoutName(item)
 		theirs, isKnown := lists.Find(found.Items, hasName)
 
 		switch {
@@ -212,6 +211,10 @@ func (m *merger) mergeItems(section string, own, found, imported *node) {
 			m.rejectStaleItem(section, item, found, names)
 		}
 	}
+}
+
+func withoutName(item *node) []entry {
+	return lists.Filter(item.Entries, func(e entry) bool { return e.Key != "name" && e.Key != "group" })
 }
 
 // rejectStaleItem reports figures for something that the repository lacks. It was renamed or removed, or a change hides

@@ -372,6 +372,6 @@ func isNextTo(file, other string) bool {
 
 // A StatedProducer holds what a linked scenario adds to the repository's files about a producer.
 type StatedProducer struct {
-	Topics                 []string
-	HasRate, HasRecordSize bool
+	Topics                   []string
+	HasFigure, HasRecordSize bool
 }

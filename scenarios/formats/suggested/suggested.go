@@ -36,7 +36,7 @@ func Crash(target string, at failure.Time) failure.Fault {
 func WriteObjectives(w *writer.Writer, fleet scenario.MachineKind, doubt string) {
 	w.Lines("# The random failures for period=year. The fleet is aws_ebs (network volumes),",
 		"# aws_nvme (local disks of cloud instances) or own_hdd (your own data centre).",
-		"# include adds failures to those of its brokers, disks and zones.",
+		"# It always has failures of brokers, disks and zones. include adds other kinds.",
 		"# The human error wipes three brokers. It is excluded because its guessed rate",
 		"# would hide the effect of your settings. The output still shows the nines with it.")
 	if doubt == "" {
