@@ -19,6 +19,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/scanner/linked"
 	"github.com/kafkasim/kafkasim/internal/scanner/repository"
 	"github.com/kafkasim/kafkasim/reports/alerts"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/formats/configfile"
 	"github.com/kafkasim/kafkasim/scenarios/formats/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/formats/textfile"
@@ -276,7 +277,11 @@ func splitUrgentNotes(notes []inventory.Note) (urgent, others []inventory.Note) 
 }
 
 func describeNotes(notes []inventory.Note) []initMessage {
-	return lists.Map(notes, func(n inventory.Note) initMessage { return initMessage{"warning: ", n.String()} })
+	return lists.Map(notes, func(n inventory.Note) initMessage { return describeNote(n, "") })
+}
+
+func describeNote(n inventory.Note, places string) initMessage {
+	return initMessage{"warning: ", n.String() + places + render.PrefixIfAny(". ", n.Advice)}
 }
 
 // foldNotes returns one warning for each distinct note, because hundreds of topics may have the same one.
@@ -288,10 +293,10 @@ func foldNotes(notes []inventory.Note) (messages []initMessage) {
 	for _, n := range notes {
 		switch count := counts[n.Text]; {
 		case count == 1:
-			messages = append(messages, initMessage{"warning: ", n.String()})
+			messages = append(messages, describeNote(n, ""))
 		case count > 1:
 			places := " (also in " + format.Count(count-1, "other place") + ")"
-			messages = append(messages, initMessage{"warning: ", n.String() + places})
+			messages = append(messages, describeNote(n, places))
 			delete(counts, n.Text)
 		}
 	}

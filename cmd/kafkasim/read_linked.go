@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"path/filepath"
-	"slices"
 
 	"github.com/kafkasim/kafkasim/internal/audit"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
@@ -80,7 +79,7 @@ func (p *loadedProject) generateDay(
 			"link a scenario to each of several smaller folders"))
 	}
 
-	notes := slices.Concat(d.Notes, p.NoteOmissions(chosen, d))
+	notes := p.ListNotes(chosen, d)
 	for i := range notes {
 		notes[i].File = p.Paths.Of(notes[i].File)
 	}

@@ -31,10 +31,22 @@ func (p *Project) DescribeOmittedClients(chosen *Target) (texts []string) {
 	return slices.Compact(texts)
 }
 
-// NoteOmissions returns a note for each workload or script that seems to run a client or a broker, but has no part in
+// ListNotes returns the notes on d, the scenario of the chosen environment, apart from the commits that the user has
+// accepted.
+func (p *Project) ListNotes(chosen *Target, d *draft.Draft) []inventory.Note {
+	notes := p.newAcceptor().withoutAccepted(slices.Concat(d.Notes, p.noteOmissions(chosen, d)), chosen)
+	for i := range notes {
+		if notes[i].IsAboutCommits {
+			notes[i].Advice = commitAdvice
+		}
+	}
+	return notes
+}
+
+// noteOmissions returns a note for each workload or script that seems to run a client or a broker, but has no part in
 // d, the scenario of the chosen environment. It also lists the clients of tests and laptops. Those of other deployments
 // are usually variants of the chosen one's, and are not listed.
-func (p *Project) NoteOmissions(chosen *Target, d *draft.Draft) (notes []inventory.Note) {
+func (p *Project) noteOmissions(chosen *Target, d *draft.Draft) (notes []inventory.Note) {
 	hasClient := map[string]bool{}
 	for _, at := range d.ClientLocations { // order: the result is a set
 		hasClient[at.File] = true

@@ -162,11 +162,13 @@ func withoutReported(notes []inventory.Note, findings []Finding, lines func(file
 	})
 }
 
+const commitAdvice = "If the code is safe, add the comment `kafkasim:ignore offset-store REASON` there."
+
 // addAdvice gives each note that may hide a critical finding a way to settle it.
 func addAdvice(notes []inventory.Note) {
 	for i, n := range notes {
 		if n.IsAboutCommits {
-			notes[i].Advice = "If the code is safe, add the comment `kafkasim:ignore offset-store REASON` there."
+			notes[i].Advice = commitAdvice
 		} else if n.AffectsDurability && n.File != "" {
 			notes[i].Advice = "If you have checked the file by hand, exclude it in " + auditconfig.FileName + "."
 		}

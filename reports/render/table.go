@@ -67,9 +67,16 @@ func (t *Table) writeTerminal(out *terminalWriter) {
 }
 
 // splitColumns divides the columns that have content among as many tables as the given width requires. Row names get
-// up to 45 % of the width; longer ones are wrapped so that they do not displace a column.
+// up to 45 % of the width, or a third if their words fit; longer ones are wrapped so that they do not displace a column.
 func (t *Table) splitColumns(width int) [][]int {
-	nameWidth := min(t.rowNameColumnWidth(), width*9/20)
+	wrappedWidth := width / 3
+	for _, r := range t.Rows {
+		for word := range strings.FieldsSeq(r.Name) {
+			wrappedWidth = max(wrappedWidth, r.IndentWidth+displayWidth(word))
+		}
+	}
+	nameWidth := min(t.rowNameColumnWidth(), wrappedWidth, width*9/20)
+
 	parts := [][]int{nil}
 	used := nameWidth
 	for i := range t.Headers {

@@ -53,8 +53,11 @@ func (r *Row) addBill(today *scenario.Spec) {
 // dropsInstanceType reports whether only today's brokers have a list price. The option would be priced as the cheapest
 // type that carries its load, which is no saving.
 func (r *Row) dropsInstanceType(today *scenario.Spec) bool {
-	hasListPrice := func(spec *scenario.Spec) bool { return sizing.ProviderOf(spec.Clusters[0].Brokers[0].Hardware) != "" }
 	return today != nil && r.Spec != nil && hasListPrice(today) && !hasListPrice(r.Spec)
+}
+
+func hasListPrice(spec *scenario.Spec) bool {
+	return sizing.ProviderOf(spec.Clusters[0].Brokers[0].Hardware) != ""
 }
 
 // addCapacity adds the capacity that `kafkasim plan --cluster` calculates, and the move from today's cluster.

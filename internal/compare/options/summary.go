@@ -443,7 +443,10 @@ func (t *Table) addNotes() {
 	}
 	if bill := t.Column(billName); bill != nil && !bill.hasSameText() {
 		t.Notes = append(t.Notes, "The bill has list prices for brokers, volumes, controllers and cross-zone traffic, "+
-			"and one core for each consumer pod. Unless you set cluster.hardware, it has the cheapest brokers that fit.")
+			"and one core for each consumer pod.")
+		if t.today != nil && !hasListPrice(t.today) {
+			t.Notes = append(t.Notes, "Without an instance type in cluster.hardware, the cheapest that fits is priced.")
+		}
 	}
 }
 

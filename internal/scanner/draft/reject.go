@@ -34,22 +34,25 @@ func (b *builder) reject(problems []scenario.Problem) (changed bool) {
 	return changed
 }
 
-// explainRejection notes why a line is left out. It is a hazard if the parser's message applies to the user's file.
+// explainRejection notes why a line is left out. It is a certain hazard if the parser's message applies to a stated
+// value, and an uncertain one if only the model lacks that value.
 func (b *builder) explainRejection(l origin, p *scenario.Problem) {
 	if p.Workaround.Name != "" { // The message has advice for a scenario.
 		l.rejection = p.Workaround.Name + " is not modelled, so it is turned off"
 	}
-	if l.rejection != "" {
-		b.note(l.source, false, "%s", l.rejection)
-		return
+	isInvalid := l.rejection == ""
+	text := l.rejection
+	if isInvalid {
+		text = "invalid and left out: " + b.messageOf(p)
 	}
-
-	text := "invalid and left out: " + b.messageOf(p)
 	b.note(l.source, false, "%s", text)
 
 	line := bytes.Split(b.Text, []byte("\n"))[p.Line-1]
 	isStated := l.source.Line > 0 && !bytes.Contains(line, []byte(scenario.GuessComment))
-	b.lastingHazards = append(b.lastingHazards, inventory.Hazard{Location: l.source, Text: text, IsCertain: isStated})
+	if isInvalid || isStated {
+		hazard := inventory.Hazard{Location: l.source, Text: text, IsCertain: isInvalid && isStated}
+		b.lastingHazards = append(b.lastingHazards, hazard)
+	}
 }
 
 // An entry is the cluster, a topic or a client in the text of the scenario. It ends where the next one starts.

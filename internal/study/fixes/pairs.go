@@ -15,9 +15,9 @@ import (
 // maxPairs is the number of combinations of two settings that a round tries.
 const maxPairs = 4
 
-// findPair returns two changes that meet the goal only together, or nil. A series cannot find them, because each of its
-// steps has to help on its own.
-func (r *round) findPair(ctx context.Context) *step {
+// findPair returns two changes that meet the goal or have leastGain only together, or nil. A series cannot find them,
+// because each of its steps has to help on its own.
+func (r *round) findPair(ctx context.Context, leastGain float64) *step {
 	if len(r.candidates) == 0 || !r.hasBudget(important) {
 		return nil
 	}
@@ -40,7 +40,7 @@ func (r *round) findPair(ctx context.Context) *step {
 	}
 
 	r.candidates = append(r.candidates, pairs...)
-	return r.findCompleteStep(ctx, important, func(c *candidate) bool { return c.halves != nil })
+	return r.findFinalStep(ctx, important, leastGain, func(c *candidate) bool { return c.halves != nil })
 }
 
 // findAsPair returns the changes of two later steps, at their values, if they meet the round's goal on their own and

@@ -27,6 +27,7 @@ package fixes
 import (
 	"cmp"
 	"context"
+	"math"
 	"slices"
 	"strings"
 
@@ -206,7 +207,8 @@ func (s *search) findAlternatives(ctx context.Context, first *round) [][]*step {
 }
 
 // findSafeFix returns a series that does not lose far more records than it saves. If that misses an objective, it
-// returns a pair of changes that meets it, if there is one.
+// returns a pair of changes that meets it, if there is one. Without a series or other advice, the pair only has to
+// remove most of the problem.
 func (s *search) findSafeFix(ctx context.Context, first *round, start urgency) []*step {
 	series := s.findSeries(ctx, first, start)
 	for len(series) > 0 && first.losesFarMore(series[len(series)-1].variant) {
@@ -216,7 +218,12 @@ func (s *search) findSafeFix(ctx context.Context, first *round, start urgency) [
 		}
 	}
 	if first.goal.hasObjectiveLimit && !slices.ContainsFunc(series, func(st *step) bool { return st.meetsGoal }) {
-		if st := first.findPair(ctx); st != nil {
+		leastGain := math.Inf(1)
+		hasNothing := len(series) == 0 && first.describeNoFix().Advice == ""
+		if hasNothing {
+			leastGain = majorGain
+		}
+		if st := first.findPair(ctx, leastGain); st != nil && (st.isComplete() || hasNothing) {
 			return []*step{st}
 		}
 	}

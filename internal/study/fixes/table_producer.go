@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/brokerload"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
+	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/scenarios/formats/platform"
@@ -148,6 +150,30 @@ var batchingSettings = []setting{
 		benefit: "records then avoid hot and slow partitions",
 		weakens: "related records lose their order",
 	},
+	{
+		events:   events{wait.ProcessingRecords},
+		scope:    ofProducer,
+		when:     sendsLongRuns,
+		key:      "config.batch.size",
+		unit:     bytes,
+		ladder:   down(4*kib, 1*kib, 256),
+		benefit:  "records without a key then move to the next partition sooner, instead of queueing at one consumer",
+		tradeOff: "more requests, and less compression",
+	},
+}
+
+// sendsLongRuns reports whether a producer's sticky partitioner gives one consumer seconds of work at a time.
+func sendsLongRuns(t *target) bool {
+	const noticeableWork = 3 * time.Second
+	p := t.producer
+	if p.Keys.Count > 0 || clientrules.ProducerOf(p.Client).Keyless != clientrules.StickyByBatch {
+		return false
+	}
+
+	run := producer.RecordsPerStickyPartition(p.Client, &p.Config, p.RecordSize.Mean)
+	return slices.ContainsFunc(t.spec.Groups, func(g scenario.Group) bool {
+		return slices.Contains(g.Topics, p.Topic) && run*g.Processing.Time.Seconds() >= noticeableWork.Seconds()
+	})
 }
 
 // canSpreadRecords reports whether a producer has keys that tie its records to hot or slow partitions, and that no

@@ -104,6 +104,9 @@ func (r *reader) importTerraformModule(m *terraformModule, modules []*terraformM
 			findAttribute(b.Body, "number_of_broker_nodes", "broker_per_zone") != nil):
 			configuration := configurationOf(b, configurations)
 			used = append(used, configuration)
+			if kind == "aws_msk_cluster" && configurationARN(b) == nil { // Its namesake is not attached.
+				configuration = nil
+			}
 			importCluster := func() {
 				r.importMSKCluster(m, b, configuration)
 				r.importModuleTopics(m, b)
@@ -339,6 +342,7 @@ func (r *reader) checkSubnetsOfMSK(c *Cluster) {
 
 	text := "MSK rejects this number of brokers; use a multiple of the " + c.RackCount.Value + " subnets"
 	r.Notes = AppendNote(r.Notes, Note{Location: c.Brokers.Location, Text: text, NeedsAction: true})
+	c.Hazards = append(c.Hazards, Hazard{Location: c.Brokers.Location, Text: text, IsCertain: true})
 }
 
 // nestedValue returns the value at a path of keys in nested object literals.
