@@ -72,7 +72,7 @@ func (t *Table) splitColumns(width int) [][]int {
 	wrappedWidth := width / 3
 	for _, r := range t.Rows {
 		for word := range strings.FieldsSeq(r.Name) {
-			wrappedWidth = max(wrappedWidth, r.IndentWidth+displayWidth(word))
+			wrappedWidth = max(wrappedWidth, r.IndentWidth+continuationIndent+displayWidth(word))
 		}
 	}
 	nameWidth := min(t.rowNameColumnWidth(), wrappedWidth, width*9/20)
@@ -149,18 +149,20 @@ func (out *terminalWriter) writeTable(t *Table, shown []int) {
 	}
 }
 
+// continuationIndent is the additional indent of the later lines of a row's name.
+const continuationIndent = 2
+
 // wrapName returns the indented lines of a row's name, at least one. Only a word that does not fit is shortened.
 func (r *TableRow) wrapName(width int) (lines []string) {
-	const continuation = 2
 	indent := r.IndentWidth
 	words := splitKeepingUnits(r.Name, " ")
 	if len(words) == 0 || displayWidth(r.Name) <= width-indent {
 		words = []string{r.Name}
 	}
 
-	for _, line := range fillLines(words, " ", width-indent, continuation) {
+	for _, line := range fillLines(words, " ", width-indent, continuationIndent) {
 		lines = append(lines, spaces(indent)+elideMiddle(line, width-indent))
-		indent = r.IndentWidth + continuation
+		indent = r.IndentWidth + continuationIndent
 	}
 	return lines
 }

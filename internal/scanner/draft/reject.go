@@ -22,7 +22,8 @@ func (b *builder) reject(problems []scenario.Problem) (changed bool) {
 		case l.id == manifestLineID && p.Workaround.Name != "" && !slices.Contains(b.brokerOverrides, override):
 			b.brokerOverrides = append(b.brokerOverrides, override)
 			changed = true
-			b.note(b.Cluster.Location, false, "%s is not modelled, so it is turned off", p.Workaround.Name)
+			l.source = b.Cluster.Location
+			b.explainRejection(l, &p)
 		case l.id != "" && !b.rejected[l.id]:
 			b.rejected[l.id] = true
 			changed = true
@@ -35,7 +36,7 @@ func (b *builder) reject(problems []scenario.Problem) (changed bool) {
 }
 
 // explainRejection notes why a line is left out. It is a certain hazard if the parser's message applies to a stated
-// value, and an uncertain one if only the model lacks that value.
+// value, and an uncertain one if that value cannot be read or simulated.
 func (b *builder) explainRejection(l origin, p *scenario.Problem) {
 	if p.Workaround.Name != "" { // The message has advice for a scenario.
 		l.rejection = p.Workaround.Name + " is not modelled, so it is turned off"

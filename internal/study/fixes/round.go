@@ -17,7 +17,7 @@ const (
 	minGain = 0.1
 	// largeGain is the gain from which a change is preferred to a more effective one of a higher class.
 	largeGain = 0.25
-	// majorGain is the gain from which a change that weakens a guarantee is offered although it misses the goal.
+	// majorGain is the gain from which a pair or a last resort is offered although it misses the goal.
 	majorGain = 0.5
 	// quickTolerance is the relative error up to which quick runs stand in for full ones.
 	quickTolerance = 0.2

@@ -207,7 +207,7 @@ func (s *search) findAlternatives(ctx context.Context, first *round) [][]*step {
 }
 
 // findSafeFix returns a series that does not lose far more records than it saves. If that misses an objective, it
-// returns a pair of changes that meets it, if there is one. Without a series or other advice, the pair only has to
+// returns a pair of changes that meets it, if there is one. If a required fix has no series or advice, the pair only has to
 // remove most of the problem.
 func (s *search) findSafeFix(ctx context.Context, first *round, start urgency) []*step {
 	series := s.findSeries(ctx, first, start)
@@ -219,7 +219,7 @@ func (s *search) findSafeFix(ctx context.Context, first *round, start urgency) [
 	}
 	if first.goal.hasObjectiveLimit && !slices.ContainsFunc(series, func(st *step) bool { return st.meetsGoal }) {
 		leastGain := math.Inf(1)
-		hasNothing := len(series) == 0 && first.describeNoFix().Advice == ""
+		hasNothing := start == required && len(series) == 0 && first.describeNoFix().Advice == ""
 		if hasNothing {
 			leastGain = majorGain
 		}

@@ -166,13 +166,15 @@ var batchingSettings = []setting{
 func sendsLongRuns(t *target) bool {
 	const noticeableWork = 3 * time.Second
 	p := t.producer
-	if p.Keys.Count > 0 || clientrules.ProducerOf(p.Client).Keyless != clientrules.StickyByBatch {
+	if p.Keys.Count > 0 || p.Partitioner != scenario.DefaultPartitioner ||
+		clientrules.ProducerOf(p.Client).Keyless != clientrules.StickyByBatch {
 		return false
 	}
 
 	run := producer.RecordsPerStickyPartition(p.Client, &p.Config, p.RecordSize.Mean)
 	return slices.ContainsFunc(t.spec.Groups, func(g scenario.Group) bool {
-		return slices.Contains(g.Topics, p.Topic) && run*g.Processing.Time.Seconds() >= noticeableWork.Seconds()
+		return slices.Contains(g.Topics, p.Topic) &&
+			run*g.Processing.TotalTimePerRecord().Seconds() >= noticeableWork.Seconds()
 	})
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/formats/clue"
 	"github.com/kafkasim/kafkasim/scenarios/formats/configfile"
 	"github.com/kafkasim/kafkasim/scenarios/formats/stage"
+	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 // maxModuleDepth limits the nesting of local modules, which may call each other in a cycle.
@@ -91,6 +92,7 @@ func resourceType(b *hclsyntax.Block) string {
 
 func (r *reader) importTerraformModule(m *terraformModule, modules []*terraformModule, depth int) {
 	var configurations, used []*hclsyntax.Block
+	var clusterNames []string
 	for _, b := range m.blocks {
 		if resourceType(b) == "aws_msk_configuration" {
 			configurations = append(configurations, b)
@@ -102,11 +104,9 @@ func (r *reader) importTerraformModule(m *terraformModule, modules []*terraformM
 			r.importModuleCall(m, b, modules, depth)
 		case kind == "aws_msk_cluster" || (b.Type == "module" && len(b.Labels) == 1 &&
 			findAttribute(b.Body, "number_of_broker_nodes", "broker_per_zone") != nil):
-			configuration := configurationOf(b, configurations)
+			configuration := m.configurationOf(b, configurations)
 			used = append(used, configuration)
-			if kind == "aws_msk_cluster" && configurationARN(b) == nil { // Its namesake is not attached.
-				configuration = nil
-			}
+			clusterNames = append(clusterNames, b.Labels[len(b.Labels)-1])
 			importCluster := func() {
 				r.importMSKCluster(m, b, configuration)
 				r.importModuleTopics(m, b)
@@ -121,7 +121,12 @@ func (r *reader) importTerraformModule(m *terraformModule, modules []*terraformM
 		}
 	}
 	for _, b := range configurations {
-		if !slices.Contains(used, b) && !m.isDisabled(b) {
+		switch {
+		case slices.Contains(used, b) || m.isDisabled(b):
+		case slices.Contains(clusterNames, b.Labels[1]):
+			const text = "this configuration is not applied, because its cluster has no configuration_info that refers to it"
+			r.Notes = AppendNote(r.Notes, Note{Location: locationOf(b.TypeRange), Text: text, NeedsAction: true})
+		default: // Its cluster is defined elsewhere.
 			r.importMSKCluster(m, b, b)
 		}
 	}
@@ -252,36 +257,41 @@ func (m *terraformModule) blockSettings(b *hclsyntax.Block, types ...string) (al
 	return all
 }
 
-// configurationOf returns the aws_msk_configuration that a cluster refers to. A cluster without a
-// reference gets the one with the same name, and a module call is its own configuration. The result may be nil.
-func configurationOf(cluster *hclsyntax.Block, configurations []*hclsyntax.Block) *hclsyntax.Block {
-	name := cluster.Labels[len(cluster.Labels)-1]
-	arn := configurationARN(cluster)
-	if arn == nil && cluster.Type == "module" {
+// configurationOf returns the aws_msk_configuration that a cluster refers to, or nil. A module call without a reference
+// is its own configuration.
+func (m *terraformModule) configurationOf(
+	cluster *hclsyntax.Block,
+	configurations []*hclsyntax.Block,
+) *hclsyntax.Block {
+	pending := configurationSelectors(cluster)
+	if len(pending) == 0 && cluster.Type == "module" {
 		return cluster
 	}
-	if arn != nil {
-		for _, variable := range arn.Variables() {
-			reference := referenceOf(&hclsyntax.ScopeTraversalExpr{Traversal: variable})
-			if len(reference) > 1 && reference[0] == "aws_msk_configuration" {
-				name = reference[1]
+
+	for i := 0; i < len(pending); i++ {
+		for _, variable := range pending[i].Variables() {
+			names := append(referenceOf(&hclsyntax.ScopeTraversalExpr{Traversal: variable}), "")
+			isNamed := func(b *hclsyntax.Block) bool { return slices.Equal(b.Labels, names[:2]) }
+			if configuration, isFound := lists.Find(configurations, isNamed); isFound {
+				return configuration
+			}
+			if definition := m.definitions[names[0]+"."+names[1]]; definition != nil {
+				pending = lists.AppendNew(pending, definition)
 			}
 		}
-	}
-	if i := slices.IndexFunc(configurations, func(b *hclsyntax.Block) bool { return b.Labels[1] == name }); i >= 0 {
-		return configurations[i]
 	}
 	return nil
 }
 
-// configurationARN returns the expression with which a cluster selects its configuration, or nil.
-func configurationARN(cluster *hclsyntax.Block) hclsyntax.Expression {
+// configurationSelectors returns the expressions with which a cluster selects its configuration, the ARN first.
+func configurationSelectors(cluster *hclsyntax.Block) []hclsyntax.Expression {
+	all := []hclsyntax.Expression{findAttribute(cluster.Body, "configuration_arn")}
 	for _, b := range cluster.Body.Blocks {
 		if b.Type == "configuration_info" || slices.Contains(b.Labels, "configuration_info") {
-			return findAttribute(b.Body, "arn")
+			all = append(all, findAttribute(b.Body, "arn"), findAttribute(b.Body, "for_each"))
 		}
 	}
-	return findAttribute(cluster.Body, "configuration_arn")
+	return slices.DeleteFunc(all, func(e hclsyntax.Expression) bool { return e == nil })
 }
 
 // importMSKCluster imports an aws_msk_cluster, or a call of the MSK module of terraform-aws-modules
@@ -363,7 +373,7 @@ func (m *terraformModule) nestedValue(e hclsyntax.Expression, keys ...string) Pr
 // mskSettings returns the custom configuration of a cluster. If it cannot be evaluated, the settings
 // that matter most are returned as unresolved.
 func (r *reader) mskSettings(m *terraformModule, c *Cluster, cluster, configuration *hclsyntax.Block) []Property {
-	unread := configurationARN(cluster)
+	unread := cmp.Or(configurationSelectors(cluster)...)
 	if configuration != nil {
 		unread = findAttribute(configuration.Body, "server_properties", "configuration_server_properties", "properties")
 		if unread == nil {
