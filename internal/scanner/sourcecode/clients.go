@@ -97,11 +97,7 @@ func (s *search) add(at site, homes []*syntax.Node, e *evaluator, config value) 
 		for i := range c.Settings {
 			s.addCases(&c.Settings[i], at, scope, e)
 		}
-		if at.role == both && scope == producerScope {
-			c.Topics = e.topics(config, "defaultproducetopic") // franz-go's; the other keys are the consumer's
-		} else {
-			c.Topics = e.topics(config, topicKeys)
-		}
+		c.Topics = e.topics(config, at.topicKeysOf(scope))
 		s.clients = append(s.clients, &c)
 	}
 }
@@ -115,6 +111,14 @@ func (c *client) readOptions(e *evaluator, config value) {
 	if greedy := config.last("greedyautocommit"); greedy.node != nil {
 		c.EarlyCommit = greedyCommit(greedy.node)
 	}
+}
+
+// topicKeysOf returns the keys that name the topics of one of a site's clients.
+func (at *site) topicKeysOf(scope kafkaconfig.SettingScope) string {
+	if at.role == both && scope == producerScope {
+		return "defaultproducetopic" // franz-go's; the other keys are the consumer's
+	}
+	return topicKeys
 }
 
 // scopes returns the kinds of client that a site creates. isOpen reports that not all its settings are known.
