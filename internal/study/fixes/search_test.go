@@ -222,6 +222,22 @@ func TestFailedObjectiveWithoutAnyCandidateIsReported(t *testing.T) {
 	}
 }
 
+// The quorum needs both a third zone and three controllers. The failover then still exceeds the limit.
+func TestPairThatRemovesMostOfAProblemIsOffered(t *testing.T) {
+	t.Parallel()
+	const text = `{scenario: s, duration: 10 min, runs: 2,
+  cluster: {brokers: 4, zones: [a, b], config: {min.insync.replicas: 2}},
+  topics: [{name: t, partitions: 6, replication_factor: 3}],
+  producers: [{name: api, topic: t, record_size: 1 KiB, rate: 20/s}],
+  faults: [{at: 1 min, kind: zone_loss, target: zone a, duration: 8 min}],
+  objectives: [max(produce.stall) < 5 s]}`
+	cures := search(t, reruntest.Simulate(t, text, "auto"), "").Cures
+	checkFlags(t, cures, 0, "cluster.controllers=3 cluster.racks=")
+	if !t.Failed() && !cures[0].Effect.FailsObjective {
+		t.Errorf("%v is said to meet the objective", cures[0].Overrides)
+	}
+}
+
 // More replicas alone do not help, because the broker is also the only controller.
 func TestStallOfOnlyBrokerHasAdviceWithoutFix(t *testing.T) {
 	t.Parallel()

@@ -85,16 +85,6 @@ producers: [{name: api, topic: t, record_size: 200 B, rate: 3/s}]
 consumers: [{group: g, topics: [t], members: 6, processing: 1 s}]
 objectives: [max(lag.time) < 30 s]
 ---
-# fix: cluster.controllers=3 cluster.racks=
-scenario: two-zones
-duration: 10 min
-runs: 2
-cluster: {brokers: 4, zones: [a, b], config: {min.insync.replicas: 2}}
-topics: [{name: t, partitions: 6, replication_factor: 3}]
-producers: [{name: api, topic: t, record_size: 1 KiB, rate: 20/s}]
-faults: [{at: 1 min, kind: zone_loss, target: zone a, duration: 8 min}]
-objectives: [max(produce.stall) < 5 s]
----
 # long: true
 # fix: cluster.hardware.disk=
 # priced: true
