@@ -252,7 +252,7 @@ func describeMove(m *planpage.Move) (steps []string) {
 		move += ", for which the peak traffic leaves no bandwidth"
 	case m.Duration > 0:
 		move += ", which takes " + format.RoundedDuration(m.Duration) + " at a throttle of " +
-			format.ByteRate(float64(m.ReplicationThrottle), 3)
+			format.ByteRate(float64(m.ReplicationThrottle), 3) + " per broker"
 	}
 
 	if m.LargerDisk > 0 {
