@@ -141,7 +141,7 @@ func newOwnCause(set *result.Set, c *result.Cause) listedCause {
 // labelOfCause names the problem of a cause that belongs to no objective.
 func labelOfCause(metric string) string {
 	switch {
-	case metric == metricname.RecordsLostBuffer || metric == metricname.RecordsLostExpired:
+	case slices.Contains(result.FailedSendMetricNames, metric):
 		return "Why failed"
 	case isLoss(metric) || metric == metricname.RecordsTruncated:
 		return "Why lost"

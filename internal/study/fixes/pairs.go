@@ -15,9 +15,9 @@ import (
 // maxPairs is the number of combinations of two settings that a round tries.
 const maxPairs = 4
 
-// findPair returns two changes that meet the goal or have leastGain only together, or nil. A series cannot find them,
-// because each of its steps has to help on its own.
-func (r *round) findPair(ctx context.Context, leastGain float64) *step {
+// findPair returns two changes that meet the goal only together, or nil. A series cannot find them, because each of its
+// steps has to help on its own. If mayFallShort is set, they only have to remove most of the problem.
+func (r *round) findPair(ctx context.Context, mayFallShort bool) *step {
 	if len(r.candidates) == 0 || !r.hasBudget(important) {
 		return nil
 	}
@@ -40,7 +40,11 @@ func (r *round) findPair(ctx context.Context, leastGain float64) *step {
 	}
 
 	r.candidates = append(r.candidates, pairs...)
-	return r.findFinalStep(ctx, important, leastGain, func(c *candidate) bool { return c.halves != nil })
+	isPair := func(c *candidate) bool { return c.halves != nil }
+	if mayFallShort {
+		return r.findFinalStep(ctx, important, majorGain, isPair)
+	}
+	return r.findCompleteStep(ctx, important, isPair)
 }
 
 // findAsPair returns the changes of two later steps, at their values, if they meet the round's goal on their own and

@@ -27,7 +27,6 @@ package fixes
 import (
 	"cmp"
 	"context"
-	"math"
 	"slices"
 	"strings"
 
@@ -207,8 +206,7 @@ func (s *search) findAlternatives(ctx context.Context, first *round) [][]*step {
 }
 
 // findSafeFix returns a series that does not lose far more records than it saves. If that misses an objective, it
-// returns a pair of changes that meets it, if there is one. If a required fix has no series or advice, the pair only has to
-// remove most of the problem.
+// returns a pair of changes that meets it, if there is one. It may fall short if a required fix has no series or advice.
 func (s *search) findSafeFix(ctx context.Context, first *round, start urgency) []*step {
 	series := s.findSeries(ctx, first, start)
 	for len(series) > 0 && first.losesFarMore(series[len(series)-1].variant) {
@@ -218,12 +216,8 @@ func (s *search) findSafeFix(ctx context.Context, first *round, start urgency) [
 		}
 	}
 	if first.goal.hasObjectiveLimit && !slices.ContainsFunc(series, func(st *step) bool { return st.meetsGoal }) {
-		leastGain := math.Inf(1)
 		hasNothing := start == required && len(series) == 0 && first.describeNoFix().Advice == ""
-		if hasNothing {
-			leastGain = majorGain
-		}
-		if st := first.findPair(ctx, leastGain); st != nil && (st.isComplete() || hasNothing) {
+		if st := first.findPair(ctx, hasNothing); st != nil {
 			return []*step{st}
 		}
 	}
